@@ -34,10 +34,11 @@ func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Rest
 	}
 	problem, blocked := plan.RestoreProblem(seen)
 	_, refused := plan.Decide(seen).Action.(model.RefuseRestore)
+	mayClearByItself := !problem.NeedsOperator || incomplete(seen.Cluster)
 	switch {
 	case cause != nil && !refused:
 		return retry, r.report(ctx, object, failed(cause))
-	case blocked && !refused && (!problem.NeedsOperator || incomplete(seen.Cluster)):
+	case blocked && !refused && mayClearByItself:
 		return retry, r.report(ctx, object, drilled(s, rec, controlplanev1.RestorePendingReason, problem))
 	case blocked:
 		return 0, r.report(ctx, object, drilled(s, rec, controlplanev1.RestoreRefusedReason, problem))

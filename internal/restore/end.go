@@ -43,8 +43,11 @@ func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, name str
 		return nil
 	}
 	op, err := s.Subject().State(ctx, r.Live, name, record.Request{Kind: record.Restores})
-	if err != nil || op.NameTaken || op.Stored == nil || !op.Phase().Ended() {
+	if err != nil {
 		return err
+	}
+	if op.NameTaken || op.Stored == nil || !op.Phase().Ended() {
+		return nil
 	}
 	return r.settle(ctx, s, op)
 }
@@ -53,10 +56,13 @@ func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, name str
 func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
 	r.failures.Delete(key)
 	rec, err := record.Restores.Lookup(ctx, r.Live, key)
-	if errors.Is(err, record.ErrNoRecord) || err == nil && (rec == nil || rec.Phase != record.Verified) {
+	switch {
+	case errors.Is(err, record.ErrNoRecord):
 		return nil
-	} else if err != nil {
+	case err != nil:
 		return err
+	case rec == nil || rec.Phase != record.Verified:
+		return nil
 	}
 	t, admitted, err := r.Admitted(ctx, client.ObjectKey{Namespace: key.Namespace, Name: rec.Cluster})
 	if !admitted {

@@ -89,8 +89,10 @@ func (v *Verifier) newerSnapshot(ctx context.Context, b *bucket.Bucket, files []
 		if err == nil {
 			err = v.inspect(ctx, fileData(ctx, b, o), func(_ string, f file.Facts) error { facts = f; return nil })
 		}
-		switch read++; {
-		case err != nil && !errors.Is(err, file.ErrDamaged) && !errors.Is(err, file.ErrNoIdentity) && !errors.Is(err, bucket.ErrNotFound):
+		read++
+		isUnusable := errors.Is(err, file.ErrDamaged) || errors.Is(err, file.ErrNoIdentity) || errors.Is(err, bucket.ErrNotFound)
+		switch {
+		case err != nil && !isUnusable:
 			return "", fmt.Errorf("failed to compare the data of the member with the newest snapshot: %w", err)
 		case err == nil && facts.ClusterID == clusterID && facts.Revision > revision:
 			return o.Name, nil

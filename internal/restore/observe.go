@@ -54,20 +54,25 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	source := op.Source()
 	if name, isFile := record.FileOf(source); isFile {
 		out.Source = "snapshot " + name
-	} else if out.NewestMember = source == record.NewestMember; out.NewestMember {
+	} else if source == record.NewestMember {
+		out.NewestMember = true
 		out.Source = "the newest etcd member"
 	}
 	if r := op.Record; r != nil {
-		out.TakenAt, out.OtherCluster, out.NewerSnapshot = r.TakenAt, r.OtherCluster, r.NewerSnapshot
+		out.TakenAt = r.TakenAt
+		out.OtherCluster = r.OtherCluster
+		out.NewerSnapshot = r.NewerSnapshot
 		out.ChangedSecrets = r.ChangedSecrets
 		out.NewerMayBeTrial = NewerMayBeTrial(s.ControlPlane, r)
 		out.LossAccepted = confirmation(op).LossSince.Equal(r.TakenAt)
 		if out.LossAccepted && !out.Started && !isForThisCluster(s) {
-			out.LossAccepted, out.UnconfirmedCluster = false, string(s.Cluster.UID)
+			out.LossAccepted = false
+			out.UnconfirmedCluster = string(s.Cluster.UID)
 		}
 		out.OtherClusterAccepted = r.OtherCluster != "" && (out.Started || confirmation(op).OtherCluster == r.OtherCluster)
 		if next := NewVersion(s); r.Version != "" && r.Version != next {
-			out.DataVersion, out.NewVersion = r.Version, next
+			out.DataVersion = r.Version
+			out.NewVersion = next
 		}
 	}
 	if op.Supersedes != nil {
@@ -75,7 +80,8 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	}
 	started := restoredNode(s, nodes)
 	out.PreviousNodes = previousNodes(s, nodes, started)
-	if out.Copy = model.Known(true, o.Now()); started == "" {
+	out.Copy = model.Known(true, o.Now())
+	if started == "" {
 		out.Copy = o.copyOfData(ctx, s)
 	}
 	if out.NewestMember && !out.Started && o.Members != nil {

@@ -50,7 +50,10 @@ func setsVersion(op *record.Operation) bool {
 
 // restoresVersion reports whether the restored server gets the version of the data.
 func restoresVersion(op *record.Operation) bool {
-	return setsVersion(op) || op.Phase() == record.Started && op.Record.RestoresVersion
+	if op.Phase() == record.Started {
+		return op.Record.RestoresVersion
+	}
+	return setsVersion(op)
 }
 
 // NewVersion returns the version that the restored server gets.
@@ -80,7 +83,10 @@ func versionProblem(s *scope.Scope) string {
 	}
 	data, err := version.Parse(has)
 	desired, desiredErr := version.Parse(NewVersion(s))
-	if err != nil || desiredErr != nil || !version.IsDowngrade(data, desired) && !version.SkipsMinor(data, desired) {
+	if err != nil || desiredErr != nil {
+		return ""
+	}
+	if !version.IsDowngrade(data, desired) && !version.SkipsMinor(data, desired) {
 		return ""
 	}
 	advice := "set spec.restoreVersion of the RKE2Restore"

@@ -73,8 +73,11 @@ func progressChanged(before, after *controlplanev1.RKE2ControlPlane) bool {
 }
 
 func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2Restore, t operation.Target) (time.Duration, error) {
+	if !object.DeletionTimestamp.IsZero() {
+		return 0, nil
+	}
 	q := record.RequestOf(object)
-	if !object.DeletionTimestamp.IsZero() || q.ShowsEnd() && (q.DryRun || t.ControlPlane == nil) {
+	if q.ShowsEnd() && (q.DryRun || t.ControlPlane == nil) {
 		return 0, nil
 	}
 	s, err := r.load(ctx, t)
@@ -95,12 +98,12 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 	if op.Phase().Ended() {
 		return 0, r.finish(ctx, object, s, op)
 	}
-	if current := s.Operation; current.Is(record.Restores) && current.Name != op.Name && op.Phase() != record.Started && current.Phase() != record.Started {
+	if current := s.Operation; isQueuedBehind(op, current) {
 		return recheckAfter, r.report(ctx, object, queued(current.Name))
 	}
 	// The copy of a restore that has started is never replaced: its source may be gone.
-	if op.Phase() == record.Requested ||
-		op.Phase() == record.Verified && errors.Is(LookForCopy(ctx, r.Verifier.Storage, s.ControlPlane, op.Record), bucket.ErrNotFound) {
+	copyIsGone := op.Phase() == record.Verified && errors.Is(LookForCopy(ctx, r.Verifier.Storage, s.ControlPlane, op.Record), bucket.ErrNotFound)
+	if op.Phase() == record.Requested || copyIsGone {
 		return r.verify(ctx, object, s, op)
 	}
 	status := progressOf(s, op.Name, op.Record)
@@ -110,6 +113,15 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 		return 0, err
 	}
 	return recheckAfter, r.report(ctx, object, status)
+}
+
+// isQueuedBehind reports whether a restore waits for the current operation, which may be nil. It does if that operation
+// is another restore, and neither has started.
+func isQueuedBehind(op, current *record.Operation) bool {
+	if !current.Is(record.Restores) || current.Name == op.Name {
+		return false
+	}
+	return op.Phase() != record.Started && current.Phase() != record.Started
 }
 
 // tryIdentity shows whether the Secrets of the cluster accept the values of a restore. The controller of the control
@@ -132,7 +144,8 @@ func (r *Reconciler) load(ctx context.Context, t operation.Target) (*scope.Scope
 		return nil, client.IgnoreNotFound(err)
 	}
 	s, err := scope.Load(ctx, r.Live, r.Client, cp)
-	if errors.Is(err, scope.ErrNoCluster) || err == nil && s.Cluster.Name != t.Cluster.Name {
+	hasOtherOwner := err == nil && s.Cluster.Name != t.Cluster.Name
+	if errors.Is(err, scope.ErrNoCluster) || hasOtherOwner {
 		return nil, nil //nolint:nilnil // the Cluster does not own the control plane yet
 	}
 	return s, err
@@ -179,7 +192,8 @@ func (r *Reconciler) attempt(ctx context.Context, object *controlplanev1.RKE2Res
 	}
 	began := time.Now()
 	rec, err = r.Verifier.Verify(ctx, s, record.RequestOf(object))
-	if retry = max(retryAfter, 10*time.Since(began)); err != nil {
+	retry = max(retryAfter, 10*time.Since(began))
+	if err != nil {
 		r.rememberFailure(object, s, retry, err)
 		ctrl.LoggerFrom(ctx).Info("The data to restore are not verified", "cause", err.Error())
 	}

@@ -33,7 +33,8 @@ func (s state) needsOperator() bool {
 
 // report updates the status if it has changed.
 func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Restore, s state) error {
-	s.verified.Type, s.completed.Type = controlplanev1.SnapshotVerifiedCondition, controlplanev1.RestoreCompletedCondition
+	s.verified.Type = controlplanev1.SnapshotVerifiedCondition
+	s.completed.Type = controlplanev1.RestoreCompletedCondition
 	set := slices.DeleteFunc([]metav1.Condition{s.verified, s.completed}, func(c metav1.Condition) bool { return c.Status == "" })
 	return operation.Report(ctx, r.Client, object, func(o *controlplanev1.RKE2Restore) {
 		operation.SetVerdict(o, s.completed, s.needsOperator(), model.SeeRunbook(model.RunbookRestoreStuck))
@@ -89,12 +90,15 @@ func failed(err error) state {
 func progressOf(s *scope.Scope, name string, rec *record.Record) state {
 	out := state{record: rec, verified: verified(s.ControlPlane, rec), completed: pending("The data are verified")}
 	if rec.Phase == record.Started {
-		out.completed.Reason, out.completed.Message = controlplanev1.RestoreInProgressReason, "Servers are being replaced"
+		out.completed.Reason = controlplanev1.RestoreInProgressReason
+		out.completed.Message = "Servers are being replaced"
 	}
-	switch current, waits := s.Operation, s.ControlPlane.Status.Waits; {
+	current, waits := s.Operation, s.ControlPlane.Status.Waits
+	isCurrent := current.Is(record.Restores) && current.Name == name && current.Phase() == rec.Phase
+	switch {
 	case current != nil && current.Supersedes.Is(record.Restores) && current.Supersedes.Name == name:
 		out.completed.Message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this restore. To continue this restore, delete RKE2Restore %[1]s", current.Name)
-	case current.Is(record.Restores) && current.Name == name && current.Phase() == rec.Phase && len(waits) > 0 && !isOver(waits[0], rec):
+	case isCurrent && len(waits) > 0 && !isOver(waits[0], rec):
 		out.completed.Message += ": " + waits[0].Message
 		if w := waits[0]; w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
 			out.completed.Message += "; " + w.Blockers[0].Unblock

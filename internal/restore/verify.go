@@ -69,7 +69,9 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request)
 		found = facts
 		rec.DoubtfulConfirmation = hasDoubtfulConfirmation(s, q, facts.Nodes)
 		rec.TakenAt = cmp.Or(d.takenAt, facts.LastWrite, time.Now()).UTC().Truncate(time.Second)
-		rec.SizeBytes, rec.Revision, rec.Version = facts.Size, facts.Revision, newestServer(facts.Nodes)
+		rec.SizeBytes = facts.Size
+		rec.Revision = facts.Revision
+		rec.Version = newestServer(facts.Nodes)
 		if err := v.open(ctx, s, facts, rec); err != nil {
 			return err
 		}
@@ -196,7 +198,10 @@ func newestServer(nodes []file.Node) string {
 	var newest version.Version
 	for _, node := range nodes {
 		release, err := version.Parse(node.Release)
-		if err == nil && node.Server && (newest.IsZero() || release.Compare(newest) > 0) {
+		if err != nil || !node.Server {
+			continue
+		}
+		if newest.IsZero() || release.Compare(newest) > 0 {
 			newest = release
 		}
 	}

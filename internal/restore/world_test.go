@@ -166,7 +166,8 @@ func (w *world) setCA(purpose secrets.Purpose, cert, key []byte) {
 func (w *world) request(name, from string, changes ...func(*controlplanev1.RKE2RestoreSpec)) {
 	w.t.Helper()
 	object := &controlplanev1.RKE2Restore{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: controlplanev1.RKE2RestoreSpec{ClusterName: "c"}}
-	if object.Spec.Source.File = from; from == "" {
+	object.Spec.Source.File = from
+	if from == "" {
 		object.Spec.Source.NewestMember = &controlplanev1.NewestMember{}
 	}
 	for _, change := range changes {

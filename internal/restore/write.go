@@ -30,8 +30,10 @@ func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 	op, cp := s.Operation, ControlPlane(s)
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RestoreAnnotation, op.Name)
 	rec := *op.Record
-	rec.Phase, rec.DoubtfulConfirmation = record.Started, false
-	rec.Confirmation, rec.RestoresVersion = confirmation(op), restoresVersion(op)
+	rec.Phase = record.Started
+	rec.DoubtfulConfirmation = false
+	rec.Confirmation = confirmation(op)
+	rec.RestoresVersion = restoresVersion(op)
 	if previous := op.Supersedes; previous != nil {
 		if previous.Is(record.Restores) {
 			rec.Supersedes = previous.Name
