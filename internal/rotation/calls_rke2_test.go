@@ -221,7 +221,8 @@ func (s *rke2Server) beginPass() error {
 
 func (s *rke2Server) endPass() error {
 	pass := s.pass
-	if s.pass = nil; pass == nil {
+	s.pass = nil
+	if pass == nil {
 		return nil
 	}
 	return pass()
@@ -259,7 +260,8 @@ func (s *rke2Server) restartWithoutKeyFiles() {
 
 // restart takes the files of the datastore. RKE2 does not start with a newer file.
 func (s *rke2Server) restart() {
-	if s.pass = nil; s.newerOnDisk {
+	s.pass = nil
+	if s.newerOnDisk {
 		s.down = true
 		return
 	}

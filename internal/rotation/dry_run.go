@@ -57,7 +57,8 @@ func (o Observer) afterFailed(write laterWrite, err error) model.Fact[bool] {
 	cause, advice := err.Error(), allowWrite
 	switch {
 	case errors.As(err, new(*secrets.ContentError)): // its advice is for the time after the call
-		cause, advice = "the Secret is immutable or invalid", makeMutable
+		cause = "the Secret is immutable or invalid"
+		advice = makeMutable
 	case !secrets.IsDenied(err):
 		return model.Unknown[bool](fmt.Sprintf("failed to try the write of %s: %s", write.object, cause), o.Caller.Now())
 	}

@@ -97,7 +97,9 @@ func wayOut(s *scope.Scope, r *record.Rotation) string {
 // server's requests to its API server do not hang, and with them an earlier call.
 func (c Caller) judgeUnchanged(ctx context.Context, s *scope.Scope, r *record.Rotation, v keyView, last record.Attempt) keyVerdict {
 	state, message := withoutEffect(last)
-	if last.Machine == "" || s.Machines[last.Machine] == nil && r.Call() != model.ReplaceKey {
+	// After any other call than ReplaceKey, the datastore has all keys that are in use.
+	isGoneWithoutLoss := s.Machines[last.Machine] == nil && r.Call() != model.ReplaceKey
+	if last.Machine == "" || isGoneWithoutLoss {
 		return keyVerdict{state: state, message: message}
 	}
 	if s.Machines[last.Machine] == nil {

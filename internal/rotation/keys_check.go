@@ -122,19 +122,21 @@ func keysRefusedByArguments(arguments []string) string {
 // keysRefusedByFile accepts only files as RKE2 writes them. With any other file, RKE2 may remove a key that is in use.
 func keysRefusedByFile(s *scope.Scope, stored supervisor.Keys) string {
 	providers, stage := stored.Providers, stored.State.Stage()
+	hasStandardProviders := slices.Equal(providers, []string{aescbc, identity}) || slices.Equal(providers, []string{secretbox, identity})
 	switch {
 	case stored.State == "" && len(providers) == 0, len(providers) > 0 && providers[0] == identity:
 		return "the encryption of Secrets is off: run rke2 secrets-encrypt enable as RKE2's documentation describes"
 	case len(providers) == 3 && slices.Contains(providers, aescbc) && slices.Contains(providers, secretbox):
 		return "the cluster has keys for both aescbc and secretbox: complete the change of the provider with rke2 secrets-encrypt rotate-keys"
-	case len(stored.Names) == 0 || !slices.Equal(providers, []string{aescbc, identity}) && !slices.Equal(providers, []string{secretbox, identity}):
+	case len(stored.Names) == 0 || !hasStandardProviders:
 		return keyFile + " is not a file that RKE2 can rotate: the providers must be aescbc or secretbox, and then identity"
 	}
 	if e := s.ControlPlane.Spec.ServerConfig.SecretsEncryption; e != nil && e.Provider != "" && string(e.Provider) != providers[0] {
 		return fmt.Sprintf("the cluster encrypts with %s, and serverConfig.secretsEncryption.provider is %s: "+
 			"change the provider with rke2 secrets-encrypt rotate-keys first", providers[0], e.Provider)
 	}
-	if !slices.Contains(stagesAtRest, stage) && (providers[0] != aescbc || stage != supervisor.StagePrepare && stage != supervisor.StageRotate) {
+	canResume := providers[0] == aescbc && (stage == supervisor.StagePrepare || stage == supervisor.StageRotate)
+	if !slices.Contains(stagesAtRest, stage) && !canResume {
 		return fmt.Sprintf("the encryption keys are in the stage %.32q, from which RKE2 can't continue with %s", stage, providers[0])
 	}
 	return ""

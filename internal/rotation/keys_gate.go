@@ -85,12 +85,18 @@ func needsGate(s *scope.Scope, r *record.Rotation) bool {
 
 // awaitsGate reports whether a rotation has changed nothing, and can't go on without the gate.
 func awaitsGate(s *scope.Scope, r *record.Rotation) bool {
-	return isUntouched(r) && (willNeedGate(s, r.Calls) || r.Step == model.RotationCall && needsGate(s, r))
+	if !isUntouched(r) {
+		return false
+	}
+	return willNeedGate(s, r.Calls) || (r.Step == model.RotationCall && needsGate(s, r))
 }
 
 // isUntouched reports whether a rotation has neither called nor restarted a server. r may be nil.
 func isUntouched(r *record.Rotation) bool {
-	return r != nil && r.Round == 0 && r.Attempt.Number == 0 && (r.Step == model.RotationPrepare || r.Step == model.RotationCall)
+	if r == nil || r.Round != 0 || r.Attempt.Number != 0 {
+		return false
+	}
+	return r.Step == model.RotationPrepare || r.Step == model.RotationCall
 }
 
 // guardCall closes the gate if the call needs the gate, and returns nil only if each API server enforces the gate.
@@ -191,8 +197,11 @@ func (c Caller) openUnusedGate(ctx context.Context, s *scope.Scope) error {
 	ctx, cancel := workload.ForCalls(ctx, 3)
 	defer cancel()
 	rec, err := record.Rotations.Lookup(ctx, c.Live, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: s.Operation.Name})
-	if err != nil || rec == nil || rec.Rotation == nil || rec.Rotation.Attempt.Number > 0 {
+	if err != nil {
 		return err
+	}
+	if rec == nil || rec.Rotation == nil || rec.Rotation.Attempt.Number > 0 {
+		return nil
 	}
 	return c.OpenGate(ctx, s)
 }

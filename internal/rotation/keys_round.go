@@ -34,7 +34,8 @@ func (w Writer) repeatRestarts(ctx context.Context, s *scope.Scope, r record.Rot
 		}
 		s.Newer = append(s.Newer, m)
 	}
-	r.Servers, r.Repeated = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Servers, behind)))), slices.Concat(r.Repeated, behind)
+	r.Servers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Servers, behind))))
+	r.Repeated = slices.Concat(r.Repeated, behind)
 	return true, w.save(ctx, s, r)
 }
 

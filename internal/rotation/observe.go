@@ -37,12 +37,17 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
 		o.check(ctx, s, out)
 		return out
 	}
-	out.Step, out.Calls, out.Round, out.Started = r.Step, r.Calls, r.Round, op.Phase() == record.Started
+	out.Step = r.Step
+	out.Calls = r.Calls
+	out.Round = r.Round
+	out.Started = op.Phase() == record.Started
 	if o.ManagesItself && awaitsGate(s, r) {
-		out.Possible, out.Refusal = o.possibleUnless(gateBlocksDrover), gateBlocksDrover
+		out.Possible = o.possibleUnless(gateBlocksDrover)
+		out.Refusal = gateBlocksDrover
 		return out
 	}
-	if out.Possible = o.possibleUnless(""); !out.Started {
+	out.Possible = o.possibleUnless("")
+	if !out.Started {
 		out.Possible = o.canStart(ctx, s, r.What, r.Calls)
 		if name := Snapshot(s, op); name != "" {
 			out.Snapshot = &model.RolloutSnapshot{Name: name}
@@ -63,7 +68,8 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
 func (o Observer) check(ctx context.Context, s *scope.Scope, out *model.Rotation) {
 	switch op := s.Operation; {
 	case op.Lost:
-		out.Possible, out.Started = o.possibleUnless(Lost(op)), true
+		out.Possible = o.possibleUnless(Lost(op))
+		out.Started = true
 	case annotations.HasPaused(op.Request.Object):
 		out.Possible = o.possibleUnless(fmt.Sprintf("RKE2Rotation %s is paused", op.Name))
 	default:
@@ -71,10 +77,13 @@ func (o Observer) check(ctx context.Context, s *scope.Scope, out *model.Rotation
 		if o.ManagesItself && willNeedGate(s, plan.Calls) {
 			plan = o.Caller.refusedPlan(gateBlocksDrover)
 		}
-		if out.Possible, out.Refusal = plan.Possible, plan.Refusal; !plan.Possible.Known || !plan.Possible.Value {
+		out.Possible = plan.Possible
+		out.Refusal = plan.Refusal
+		if !plan.Possible.Known || !plan.Possible.Value {
 			return
 		}
-		if out.Possible = o.canStart(ctx, s, out.What, plan.Calls); out.Possible.Value {
+		out.Possible = o.canStart(ctx, s, out.What, plan.Calls)
+		if out.Possible.Value {
 			out.Calls = plan.Calls
 		}
 	}
@@ -115,7 +124,8 @@ func Snapshot(s *scope.Scope, op *record.Operation) string {
 		return ""
 	}
 	config := desired.ServerConfig(s.ControlPlane, s.ControlPlane.Spec.ServerConfig)
-	if op.Phase() != record.Started && (spec(op).SkipSnapshot || config.Etcd.BackupConfig.S3 == nil || config.ExternalDatastoreSecret != nil) {
+	takesNoSnapshot := spec(op).SkipSnapshot || config.Etcd.BackupConfig.S3 == nil || config.ExternalDatastoreSecret != nil
+	if op.Phase() != record.Started && takesNoSnapshot {
 		return ""
 	}
 	return r.Snapshot
@@ -131,5 +141,6 @@ func spec(op *record.Operation) controlplanev1.RKE2RotationSpec {
 
 // outageAccepted reports the user's consent. After the start, the consent can't be withdrawn.
 func outageAccepted(op *record.Operation) bool {
-	return spec(op).AcceptOutage || op.Rotating() != nil && op.Rotating().OutageAccepted
+	wasAccepted := op.Rotating() != nil && op.Rotating().OutageAccepted
+	return spec(op).AcceptOutage || wasAccepted
 }

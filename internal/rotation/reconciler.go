@@ -60,8 +60,10 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 	q := record.RequestOf(object)
 	s, err := r.load(ctx, t)
 	switch {
-	case err != nil || s == nil && q.ShowsEnd():
+	case err != nil:
 		return err
+	case s == nil && q.ShowsEnd():
+		return nil
 	case s == nil:
 		return r.reportHalt(ctx, object, "Waiting for Cluster "+q.Cluster+" and its RKE2ControlPlane")
 	}
@@ -82,7 +84,8 @@ func (r *Reconciler) load(ctx context.Context, t operation.Target) (*scope.Scope
 		return nil, nil //nolint:nilnil // there is no control plane yet
 	}
 	s, err := scope.Load(ctx, r.Client, r.Client, t.ControlPlane)
-	if errors.Is(err, scope.ErrNoCluster) || err == nil && s.Cluster.Name != t.Cluster.Name {
+	hasOtherOwner := err == nil && s.Cluster.Name != t.Cluster.Name
+	if errors.Is(err, scope.ErrNoCluster) || hasOtherOwner {
 		return nil, nil //nolint:nilnil // the Cluster does not own the control plane yet
 	}
 	return s, err

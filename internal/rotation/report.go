@@ -35,7 +35,10 @@ func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Rota
 	return operation.Report(ctx, r.Client, object, func(o *controlplanev1.RKE2Rotation) {
 		operation.SetVerdict(o, completed, s.stalled, model.SeeRunbook(model.RunbookRotationStuck))
 		if p := s.progress; p != nil {
-			o.Status.Step, o.Status.Round, o.Status.Rounds, o.Status.Snapshot = p.Step, p.Round, p.Rounds, p.Snapshot
+			o.Status.Step = p.Step
+			o.Status.Round = p.Round
+			o.Status.Rounds = p.Rounds
+			o.Status.Snapshot = p.Snapshot
 		}
 	}, completed)
 }
@@ -68,8 +71,10 @@ func current(s *scope.Scope, op *record.Operation) state {
 		progress: &controlplanev1.RKE2RotationStatus{Step: string(model.RotationPending)},
 	}
 	if r := op.Rotating(); r != nil {
-		out.message, out.progress = describe(r), progressOf(r)
-		out.progress.Step, out.progress.Snapshot = string(r.Step), Snapshot(s, op)
+		out.message = describe(r)
+		out.progress = progressOf(r)
+		out.progress.Step = string(r.Step)
+		out.progress.Snapshot = Snapshot(s, op)
 	}
 	started := op.Phase() == record.Started
 	if started {
@@ -133,7 +138,9 @@ func waitOf(cp *controlplanev1.RKE2ControlPlane, op *record.Operation) string {
 		text := w.Message
 		pending := w.Rule == plan.StartRotationWhenSettled
 		steps, bound := stepsOfRule[w.Rule]
-		if r := op.Rotating(); pending != (r == nil) || r != nil && bound && !slices.Contains(steps, r.Step) {
+		r := op.Rotating()
+		isOfOtherStep := r != nil && bound && !slices.Contains(steps, r.Step)
+		if pending != (r == nil) || isOfOtherStep {
 			continue
 		}
 		if w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
@@ -155,12 +162,14 @@ func ended(rec *record.Record) state {
 	}
 	switch rec.Phase {
 	case record.Completed:
-		out.reason, out.stalled = controlplanev1.RotationCompletedReason, false
+		out.reason = controlplanev1.RotationCompletedReason
+		out.stalled = false
 		if rec.Rotation != nil {
 			out.message = rec.Rotation.LeftOut
 		}
 	case record.Superseded:
-		out.reason, out.message = controlplanev1.RotationSupersededReason, "A restore has replaced this rotation. To rotate, create an RKE2Rotation with another name"
+		out.reason = controlplanev1.RotationSupersededReason
+		out.message = "A restore has replaced this rotation. To rotate, create an RKE2Rotation with another name"
 	default:
 		out.reason = controlplanev1.RotationRefusedReason
 		out.message = cmp.Or(rec.Why, "A rotation of this name was refused before. To rotate, create an RKE2Rotation with another name")

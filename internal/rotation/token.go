@@ -119,7 +119,8 @@ func (c Caller) keepTokens(ctx context.Context, s *scope.Scope, r *record.Rotati
 			return err
 		}
 	}
-	r.FromToken, r.ToToken = secrets.TokenHash(from), secrets.TokenHash(to)
+	r.FromToken = secrets.TokenHash(from)
+	r.ToToken = secrets.TokenHash(to)
 	return nil
 }
 

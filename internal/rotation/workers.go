@@ -136,8 +136,10 @@ func (w *Workers) Problem(ctx context.Context, s *scope.Scope, what model.Rotati
 	var joining []string
 	for _, m := range all.machines {
 		// The machines of a pool count with their pool.
-		if _, pooled := m.Labels[clusterv1.MachinePoolNameLabel]; !pooled && m.DeletionTimestamp.IsZero() &&
-			m.Spec.Bootstrap.DataSecretName != nil && !m.Status.NodeRef.IsDefined() {
+		if _, pooled := m.Labels[clusterv1.MachinePoolNameLabel]; pooled || !m.DeletionTimestamp.IsZero() {
+			continue
+		}
+		if m.Spec.Bootstrap.DataSecretName != nil && !m.Status.NodeRef.IsDefined() {
 			joining = append(joining, "Machine "+m.Name)
 		}
 	}

@@ -44,7 +44,8 @@ func (w *Workers) annotate(ctx context.Context, m *clusterv1.Machine, change fun
 		return nil
 	}
 	updated := m.DeepCopy()
-	if change(&updated.ObjectMeta); maps.Equal(updated.Annotations, m.Annotations) {
+	change(&updated.ObjectMeta)
+	if maps.Equal(updated.Annotations, m.Annotations) {
 		return nil
 	}
 	if err := w.Changer.Client.Patch(ctx, updated, optimistic.From(m)); err != nil {

@@ -72,7 +72,8 @@ func (w *Workers) visit(ctx context.Context, s *scope.Scope, r *record.Rotation)
 	if v.owners, err = w.owners(ctx, s); err != nil {
 		return nil, err
 	}
-	if v.workerList = w.workerListOf(s, r); v.workerList == nil {
+	v.workerList = w.workerListOf(s, r)
+	if v.workerList == nil {
 		v.workerList = &workerList{mark: r.Mark()}
 		if err := v.list(ctx); err != nil {
 			return nil, err
@@ -80,8 +81,9 @@ func (w *Workers) visit(ctx context.Context, s *scope.Scope, r *record.Rotation)
 		w.workerLists.Store(s.ClusterKey(), v.workerList)
 	}
 	if e := v.workerList.entries[r.Worker.Node]; e != nil && !isBusy(r.Worker) && e.givenUp.Task != r.Worker.Task {
-		// One cancellation is chance, such as a reboot.
-		if e.at = w.now(); r.Worker.State == model.ChangeCanceled && e.givenUp.Task == "" {
+		e.at = w.now()
+		// The first cancellation may be chance, such as a reboot, so the next attempt does not wait.
+		if r.Worker.State == model.ChangeCanceled && e.givenUp.Task == "" {
 			e.at = e.at.Add(-engine.RetryTime)
 		}
 		e.givenUp = r.Worker
@@ -104,7 +106,9 @@ func (v *visit) list(ctx context.Context) error {
 	hosts := map[string][]string{}
 	err := v.cluster.EachWorker(ctx, func(node *corev1.Node) {
 		hosts[node.Spec.ProviderID] = append(hosts[node.Spec.ProviderID], node.Name)
-		node.ManagedFields, node.Status.Images = nil, nil // the largest parts
+		// These are the largest parts of a Node.
+		node.ManagedFields = nil
+		node.Status.Images = nil
 		nodes = append(nodes, *node)
 	})
 	if err != nil {
@@ -130,13 +134,15 @@ func (v *visit) list(ctx context.Context) error {
 			entries[node.Name] = e
 		}
 	}
-	v.workerList.entries, v.workerList.listed = entries, v.now()
+	v.workerList.entries = entries
+	v.workerList.listed = v.now()
 	return nil
 }
 
 // update notes the state of the worker. The result is false if the Node has restarted or is gone.
 func (e *entry) update(n worker, mark string) bool {
-	if n.node == nil || n.node.UID != e.uid || n.node.Annotations[controlplanev1.RotatedAnnotation] == mark || workload.IsServer(n.node) {
+	isGone := n.node == nil || n.node.UID != e.uid
+	if isGone || n.node.Annotations[controlplanev1.RotatedAnnotation] == mark || workload.IsServer(n.node) {
 		return false
 	}
 	e.exemption = n.exemption()

@@ -64,7 +64,8 @@ func (w *Workers) owners(ctx context.Context, s *scope.Scope) (*owners, error) {
 		m := &list.Items[i]
 		if _, server := m.Labels[clusterv1.MachineControlPlaneLabel]; !server {
 			o.machines = append(o.machines, m)
-			o.byNode[m.Status.NodeRef.Name], o.byHost[m.Spec.ProviderID] = m, m
+			o.byNode[m.Status.NodeRef.Name] = m
+			o.byHost[m.Spec.ProviderID] = m
 		}
 	}
 	delete(o.byHost, "")
@@ -80,7 +81,8 @@ func (o *owners) loadPools(ctx context.Context) error {
 	if err := o.changer.Live.List(ctx, list, client.InNamespace(o.cluster.Namespace)); err != nil {
 		return fmt.Errorf("failed to list the MachinePools of Cluster %s: %w", o.cluster.Name, err)
 	}
-	o.pools, o.hasPools = slices.DeleteFunc(list.Items, func(p clusterv1.MachinePool) bool { return p.Spec.ClusterName != o.cluster.Name }), true
+	o.pools = slices.DeleteFunc(list.Items, func(p clusterv1.MachinePool) bool { return p.Spec.ClusterName != o.cluster.Name })
+	o.hasPools = true
 	return nil
 }
 
@@ -100,7 +102,8 @@ func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (
 	if node == nil {
 		return n, nil
 	}
-	if n.machine = cmp.Or(n.machine, o.byHost[node.Spec.ProviderID]); n.machine != nil && usesRKE2(&n.machine.Spec) {
+	n.machine = cmp.Or(n.machine, o.byHost[node.Spec.ProviderID])
+	if n.machine != nil && usesRKE2(&n.machine.Spec) {
 		return n, o.findPausedDeployment(ctx, &n)
 	}
 	if err := o.loadPools(ctx); err != nil {
@@ -108,8 +111,10 @@ func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (
 	}
 	for i := range o.pools {
 		pool := &o.pools[i]
-		if node.Spec.ProviderID != "" && slices.Contains(pool.Spec.ProviderIDList, node.Spec.ProviderID) || poolNames(pool, name) {
-			if n.pool = pool; annotations.HasPaused(pool) {
+		listsProviderID := node.Spec.ProviderID != "" && slices.Contains(pool.Spec.ProviderIDList, node.Spec.ProviderID)
+		if listsProviderID || poolNames(pool, name) {
+			n.pool = pool
+			if annotations.HasPaused(pool) {
 				n.group = "MachinePool " + pool.Name
 			}
 		}
@@ -238,7 +243,8 @@ func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error)
 		in.Config.AgentConfig.DataDir = dir
 	}
 	change := render.Restart(in)
-	change.From, change.To = release, release
+	change.From = release
+	change.To = release
 	// The token of a Node that has joined by hand may be an expired bootstrap token, so the Node needs its client
 	// certificate. An agent requests new certificates at each start.
 	if spec == nil && v.r.What == model.Certificates {

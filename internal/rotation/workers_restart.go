@@ -170,7 +170,8 @@ func (t *workerRestart) notePreparation(state model.ChangeState, message string,
 	if err != nil {
 		return err
 	}
-	if t.attempt = t.at(model.StepPrepare, state, message); state != model.ChangeRunning {
+	t.attempt = t.at(model.StepPrepare, state, message)
+	if state != model.ChangeRunning {
 		return nil
 	}
 	return t.record(t.attempt)
@@ -181,7 +182,8 @@ func (t *workerRestart) followSwitch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if t.attempt = t.at(model.StepSwitch, state, message); state == model.ChangeCanceled {
+	t.attempt = t.at(model.StepSwitch, state, message)
+	if state == model.ChangeCanceled {
 		return nil
 	}
 	if err := t.record(t.attempt); err != nil || !engine.HasFailed(state) {
@@ -260,7 +262,9 @@ func (t *workerRestart) task(verb nodetask.Verb) nodetask.Task {
 
 func (t *workerRestart) at(step model.ChangeStep, state model.ChangeState, message string) record.WorkerRestart {
 	next := t.r.Worker
-	next.Step, next.State, next.Message = step, state, message
+	next.Step = step
+	next.State = state
+	next.Message = message
 	return next
 }
 

@@ -203,7 +203,7 @@ func (w *workerWorld) hostsWork() {
 	for _, pod := range w.pods() {
 		parts, node := strings.Split(pod.Name, "-"), pod.Spec.NodeName
 		verb, id := parts[1], parts[2]
-		if pod.Status.Phase == corev1.PodSucceeded || verb == "prepare" && !w.receive(&pod) {
+		if pod.Status.Phase == corev1.PodSucceeded || (verb == "prepare" && !w.receive(&pod)) {
 			continue
 		}
 		if verb == "switch" && !w.begun[id] {
@@ -246,7 +246,8 @@ func (w *workerWorld) receive(pod *corev1.Pod) bool {
 	w.Expect(err).NotTo(HaveOccurred())
 	files, archive := map[string]string{}, tar.NewReader(unzipped)
 	for header, err := archive.Next(); err == nil; header, err = archive.Next() {
-		if content, _ := io.ReadAll(archive); !strings.Contains(header.Name, ".") {
+		content, _ := io.ReadAll(archive)
+		if !strings.Contains(header.Name, ".") {
 			files[header.Name] = strings.TrimSpace(string(content))
 		}
 	}

@@ -40,7 +40,9 @@ func (w Writer) records() progress.Writer { return progress.Writer{Client: w.Cal
 // Advance records the next step. calls are the Calls of the observation.
 func (w Writer) Advance(ctx context.Context, s *scope.Scope, to model.AdvanceRotation, calls []model.Call) error {
 	op := s.Operation
-	if op.Phase() == record.Requested && !op.Lost && to.Step == model.RotationPrepare && to.Round == 0 && len(calls) > 0 {
+	isPending := op.Phase() == record.Requested && !op.Lost
+	isFirstStep := to.Step == model.RotationPrepare && to.Round == 0
+	if isPending && isFirstStep && len(calls) > 0 {
 		return w.begin(ctx, s, calls)
 	}
 	if op.Rotating() == nil || !follows(op.Rotating(), to) {
@@ -78,26 +80,36 @@ func (w Writer) Advance(ctx context.Context, s *scope.Scope, to model.AdvanceRot
 		}
 	}
 	if r.Step == model.RotationRestart {
-		r.Attempt, r.Repeated = record.Attempt{}, nil
+		r.Attempt = record.Attempt{}
+		r.Repeated = nil
 	}
-	if r.Step, r.Servers = to.Step, nil; to.Step == model.RotationRestart {
+	r.Step = to.Step
+	r.Servers = nil
+	switch to.Step {
+	case model.RotationRestart:
 		r.Servers = s.Names()
-	} else if to.Step == model.RotationPrepare {
+	case model.RotationPrepare:
 		r.Round = to.Round
+	default:
 	}
 	return w.save(ctx, s, r)
 }
 
 // follows reports whether a step is a successor of the recorded one.
 func follows(r *record.Rotation, to model.AdvanceRotation) bool {
-	last := r.Round == len(r.Calls)-1
 	switch r.Step {
 	case model.RotationPrepare:
-		return to.Round == r.Round && (to.Step == model.RotationCall && r.Call() != model.NoCall || to.Step == model.RotationRestart && r.Call() == model.NoCall)
+		if r.Call() == model.NoCall {
+			return to.Round == r.Round && to.Step == model.RotationRestart
+		}
+		return to.Round == r.Round && to.Step == model.RotationCall
 	case model.RotationCall:
 		return to.Round == r.Round && (to.Step == model.RotationRestart || to.Step == model.RotationPrepare)
 	case model.RotationRestart:
-		return last && to.Step == model.RotationWorkers || !last && to.Step == model.RotationPrepare && to.Round == r.Round+1
+		if isLastRound := r.Round == len(r.Calls)-1; isLastRound {
+			return to.Step == model.RotationWorkers
+		}
+		return to.Step == model.RotationPrepare && to.Round == r.Round+1
 	default:
 		return false
 	}
@@ -142,14 +154,16 @@ func (w Writer) save(ctx context.Context, s *scope.Scope, r record.Rotation) err
 // store writes the record. The scope changes only after a successful write.
 func (w Writer) store(ctx context.Context, s *scope.Scope, rec *record.Record) error {
 	op := *s.Operation
-	rec.Kind, rec.Source = record.Rotations, op.Source()
+	rec.Kind = record.Rotations
+	rec.Source = op.Source()
 	if op.Request.Object != nil {
 		rec.Request = op.Request.Object.GetUID()
 	}
 	if err := w.records().Save(ctx, s, op.Name, rec.Replacing(op.Stored)); err != nil {
 		return err
 	}
-	op.Record, op.Stored = rec, rec
+	op.Record = rec
+	op.Stored = rec
 	s.Operation = &op
 	return nil
 }
@@ -227,7 +241,11 @@ func (w Writer) followStarted(ctx context.Context, s *scope.Scope) error {
 func (w Writer) Refuse(ctx context.Context, s *scope.Scope, why string) error {
 	op := s.Operation
 	r, started := op.Rotating(), op.Phase() == record.Started
-	if op.Lost || op.Phase().Ended() || started && !awaitsGate(s, r) {
+	if op.Lost || op.Phase().Ended() {
+		return ErrOtherStep
+	}
+	// After the start, a rotation can only be refused while it waits for the gate and has changed nothing.
+	if started && !awaitsGate(s, r) {
 		return ErrOtherStep
 	}
 	if started {
