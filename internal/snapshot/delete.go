@@ -48,8 +48,8 @@ func isMoving(s *controlplanev1.RKE2Snapshot) bool {
 
 // delete deletes the file of a snapshot if requested and allowed, and releases the object.
 func (r *Reconciler) delete(ctx context.Context, s *controlplanev1.RKE2Snapshot, t operation.Target) (time.Duration, error) {
-	if controllerutil.ContainsFinalizer(s, controlplanev1.RKE2SnapshotFinalizer) &&
-		s.Spec.DeletionPolicy == controlplanev1.SnapshotDelete && !isMoving(s) && fileOf(s) != "" {
+	asksToDeleteFile := s.Spec.DeletionPolicy == controlplanev1.SnapshotDelete && !isMoving(s)
+	if controllerutil.ContainsFinalizer(s, controlplanev1.RKE2SnapshotFinalizer) && asksToDeleteFile && fileOf(s) != "" {
 		switch err := r.deleteFile(ctx, s, t); {
 		case err == nil, errors.Is(err, bucket.ErrNotFound):
 		case errors.Is(err, errChanged):

@@ -118,7 +118,8 @@ func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 		}
 		switch {
 		case err == nil:
-			if out.own = append(out.own, o); len(out.own) == mostListed {
+			out.own = append(out.own, o)
+			if len(out.own) == mostListed {
 				return out, nil
 			}
 		case errors.Is(err, errOtherCluster):
@@ -194,7 +195,10 @@ func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlP
 
 // names reports whether a snapshot names a file, or may be about to.
 func names(s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane, name string) bool {
-	return fileOf(s) == name || fileOf(s) == "" && !isScheduled(cp, name) && strings.HasPrefix(name, baseName(s.Name, cp)+"-")
+	if fileOf(s) == name {
+		return true
+	}
+	return fileOf(s) == "" && !isScheduled(cp, name) && strings.HasPrefix(name, baseName(s.Name, cp)+"-")
 }
 
 func contains(files []bucket.Object, name string) bool {

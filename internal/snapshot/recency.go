@@ -89,7 +89,8 @@ func (r *Reconciler) publish(ctx context.Context, cp *controlplanev1.RKE2Control
 			}
 		}
 		before, updated := latest, latest.DeepCopy()
-		latest, updated.Status.NewestSnapshot = nil, found.newest
+		latest = nil // a retry reads the control plane again
+		updated.Status.NewestSnapshot = found.newest
 		if found.condition.Status == "" {
 			conditions.Delete(updated, recent)
 		} else {

@@ -51,7 +51,9 @@ func previousRollouts(cp *controlplanev1.RKE2ControlPlane, all []controlplanev1.
 			case i < len(rollouts)-mostRollouts:
 				out = append(out, s.name)
 			case j == 0, s.servers == nil, first.servers == nil, s.taken.Sub(first.taken) >= resumedAfter:
-				first, previous = s, s // each may be the first of a rollout
+				// Each of these may be the first snapshot of a rollout.
+				first = s
+				previous = s
 			case j >= len(rollout)-newestOfRollout, !rollout[j+1].follows(previous):
 				previous = s // without a connecting snapshot, one rollout would later count as two
 			default:

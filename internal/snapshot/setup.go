@@ -61,7 +61,9 @@ type Reconciler struct {
 // SetupWithManager registers the controller that takes snapshots and the controller that
 // lists them.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	r.RetryAfter, r.hashes, r.shared = cmp.Or(r.RetryAfter, time.Minute), lru.New(20_000), lru.New(20_000)
+	r.RetryAfter = cmp.Or(r.RetryAfter, time.Minute)
+	r.hashes = lru.New(20_000)
+	r.shared = lru.New(20_000)
 	r.recorder = eventseries.Recorder(mgr.GetEventRecorder("rke2-snapshot-controller"), mgr.GetScheme())
 	if r.source == nil {
 		r.source = r.member

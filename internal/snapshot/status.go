@@ -23,7 +23,9 @@ var needOperator = []string{controlplanev1.SnapshotFileMissingReason, controlpla
 func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot, o bucket.Object, failure error) error {
 	c := metav1.Condition{Type: controlplanev1.SnapshotAvailableCondition, Status: metav1.ConditionTrue, Reason: controlplanev1.SnapshotAvailableReason}
 	if failure != nil {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, reasonOf(failure), cause(s, c.Type, failure)
+		c.Status = metav1.ConditionFalse
+		c.Reason = reasonOf(failure)
+		c.Message = cause(s, c.Type, failure)
 	}
 	return operation.Report(ctx, r.Client, s, func(s *controlplanev1.RKE2Snapshot) {
 		operation.SetVerdict(s, c, slices.Contains(needOperator, c.Reason), model.SeeRunbook(model.RunbookSnapshotsMissing))
@@ -34,8 +36,11 @@ func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 		if taken.IsZero() {
 			taken = o.Modified
 		}
-		s.Status.File, s.Status.SizeBytes, s.Status.TakenAt = o.Name, o.Size, metav1.NewTime(taken.UTC())
-		s.Status.TokenHash, s.Status.NodeName = o.Metadata[bucket.TokenHash], o.Metadata[bucket.NodeName]
+		s.Status.File = o.Name
+		s.Status.SizeBytes = o.Size
+		s.Status.TakenAt = metav1.NewTime(taken.UTC())
+		s.Status.TokenHash = o.Metadata[bucket.TokenHash]
+		s.Status.NodeName = o.Metadata[bucket.NodeName]
 	}, c)
 }
 

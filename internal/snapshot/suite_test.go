@@ -58,7 +58,8 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 	}
 	r.source = func(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (source, error) {
 		from, err := r.member(ctx, cp)
-		if write := from.write; fixtureOf(cp.Namespace).damage.Load() {
+		write := from.write
+		if fixtureOf(cp.Namespace).damage.Load() {
 			from.write = func(w io.Writer) error {
 				var data strings.Builder
 				if err := write(&data); err != nil {

@@ -16,7 +16,8 @@ func Snapshots(files []Object) []Object {
 	out := slices.DeleteFunc(slices.Clone(files), func(o Object) bool {
 		taken := filename.TakenAt(o.Name)
 		// The API stores no later year.
-		return taken.IsZero() || taken.Year() > 9999 || taken.Unix() < 0 || strings.HasPrefix(o.Name, CopyPrefix)
+		hasValidTime := !taken.IsZero() && taken.Year() <= 9999 && taken.Unix() >= 0
+		return !hasValidTime || strings.HasPrefix(o.Name, CopyPrefix)
 	})
 	slices.SortFunc(out, func(a, b Object) int {
 		return cmp.Or(filename.TakenAt(b.Name).Compare(filename.TakenAt(a.Name)), cmp.Compare(a.Name, b.Name))

@@ -100,7 +100,8 @@ func (t task) run(ctx context.Context) (answer, error) {
 	var a answer
 	messages := gob.NewDecoder(output)
 	if messages.Decode(&started) == nil && messages.Decode(&a) == nil {
-		_, _ = child.Process.Kill(), child.Wait()
+		_ = child.Process.Kill()
+		_ = child.Wait()
 		return a, a.err()
 	}
 	_ = child.Wait()
@@ -187,7 +188,8 @@ func watch(memory *atomic.Int64, limit time.Duration) {
 		if processorTime() > limit {
 			os.Exit(exitTime)
 		}
-		if runtime.ReadMemStats(&stats); int64(stats.HeapAlloc) > memory.Load() {
+		runtime.ReadMemStats(&stats)
+		if int64(stats.HeapAlloc) > memory.Load() {
 			os.Exit(exitMemory)
 		}
 	}

@@ -111,7 +111,8 @@ func (d *database) forEachKey(visit func(change *mvccpb.KeyValue, revision, valu
 	var change mvccpb.KeyValue
 	position := -1
 	return d.tx.Bucket([]byte(keyBucket)).ForEach(func(revision, value []byte) error {
-		if position++; !d.latest[position] || len(revision) > revisionLength {
+		position++
+		if !d.latest[position] || len(revision) > revisionLength {
 			return nil
 		}
 		if err := readChange(&change, revision, value); err != nil || len(change.Key) == 0 {
@@ -135,7 +136,8 @@ func checkBucket(name []byte, bucket *bbolt.Bucket) error {
 			return damage("the entries of a bucket are inconsistent")
 		}
 		previous = key
-		_, _ = maphash.Bytes(seed, key), maphash.Bytes(seed, value)
+		_ = maphash.Bytes(seed, key)
+		_ = maphash.Bytes(seed, value)
 		return checkEntry(kind, key, value)
 	})
 }

@@ -43,7 +43,8 @@ func (d *database) describe() (answer, error) {
 				break
 			}
 			a.Bootstraps++
-			facts.TokenHash, facts.Sealed = key[len(bootstrapPrefix):], bytes.Clone(change.Value)
+			facts.TokenHash = key[len(bootstrapPrefix):]
+			facts.Sealed = bytes.Clone(change.Value)
 		case key == systemNamespace:
 			facts.ClusterID = systemUID(change.Value)
 		}

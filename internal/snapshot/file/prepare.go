@@ -140,7 +140,9 @@ func (w *writer) begin(name []byte) error {
 		return err
 	}
 	// The keys arrive in order, so no page needs room for later keys.
-	w.bucket.FillPercent, w.name, w.pending = 1, name, 0
+	w.bucket.FillPercent = 1
+	w.name = name
+	w.pending = 0
 	return nil
 }
 

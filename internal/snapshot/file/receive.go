@@ -86,7 +86,8 @@ type limitedReaderAt struct {
 
 // ReadAt implements io.ReaderAt.
 func (r *limitedReaderAt) ReadAt(b []byte, offset int64) (int, error) {
-	if r.left -= int64(len(b)); r.left < 0 {
+	r.left -= int64(len(b))
+	if r.left < 0 {
 		return 0, zip.ErrFormat
 	}
 	return r.ReaderAt.ReadAt(b, offset)
@@ -131,7 +132,8 @@ func (s *sink) store(write func(io.Writer) error) (path string, err error) {
 
 // Write implements io.Writer.
 func (s *sink) Write(b []byte) (n int, err error) {
-	if s.err = s.admit(b); s.err == nil {
+	s.err = s.admit(b)
+	if s.err == nil {
 		n, s.err = s.out.Write(b)
 		s.written += int64(n)
 	}
@@ -150,7 +152,8 @@ func (s *sink) admit(b []byte) error {
 			if err != nil {
 				return err
 			}
-			s.expected, s.limit = size, size+maxPadding
+			s.expected = size
+			s.limit = size + maxPadding
 		}
 	}
 	size := s.written + int64(len(b))

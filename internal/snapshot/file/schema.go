@@ -40,10 +40,12 @@ func checkEntry(bucket string, key, value []byte) error {
 	ok := true
 	switch bucket {
 	case keyBucket:
-		ok = isRevision(key) || len(key) == revisionLength+1 && key[revisionLength] == 't' && isRevision(key[:revisionLength])
+		isDeletion := len(key) == revisionLength+1 && key[revisionLength] == 't' && isRevision(key[:revisionLength])
+		ok = isRevision(key) || isDeletion
 	case alarmBucket:
 		var alarm pb.AlarmMember
-		if ok = alarm.Unmarshal(key) == nil; ok && alarm.Alarm == pb.AlarmType_CORRUPT {
+		ok = alarm.Unmarshal(key) == nil
+		if ok && alarm.Alarm == pb.AlarmType_CORRUPT {
 			return damage("etcd had the alarm CORRUPT, so the data of its members differed")
 		}
 	case metaBucket, clusterBucket, "auth":
@@ -81,7 +83,10 @@ func isSetting(name string, value []byte) bool {
 }
 
 func isRevision(b []byte) bool {
-	return len(b) == revisionLength && b[8] == '_' && binary.BigEndian.Uint64(b) < maxRevision && binary.BigEndian.Uint64(b[9:]) < maxRevision
+	if len(b) != revisionLength || b[8] != '_' {
+		return false
+	}
+	return binary.BigEndian.Uint64(b) < maxRevision && binary.BigEndian.Uint64(b[9:]) < maxRevision
 }
 
 func isMemberID(b []byte) bool {

@@ -48,8 +48,9 @@ func readMeta(head []byte, offset uint32) (meta metaPage, ok bool) {
 	_, err := binary.Decode(data, binary.NativeEndian, &meta)
 	sum := fnv.New64a()
 	_, _ = sum.Write(data[:len(data)-8])
-	return meta, err == nil && meta.Magic == metaMagic && meta.Version == metaVersion && meta.Checksum == sum.Sum64() &&
-		meta.PageSize >= minPageSize && meta.PageSize <= maxPageSize
+	isIntact := meta.Magic == metaMagic && meta.Version == metaVersion && meta.Checksum == sum.Sum64()
+	hasValidPageSize := meta.PageSize >= minPageSize && meta.PageSize <= maxPageSize
+	return meta, err == nil && isIntact && hasValidPageSize
 }
 
 // databaseSize returns the size that the first bytes of a database state. Both meta
