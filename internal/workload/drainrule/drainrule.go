@@ -82,6 +82,9 @@ func ownBehavior(pod *corev1.Pod) clusterv1.MachineDrainRuleDrainBehavior {
 // Selects reports whether a selector matches. A missing selector matches everything. Cluster API admits no invalid
 // selector.
 func Selects(selector *metav1.LabelSelector, set map[string]string) bool {
+	if selector == nil {
+		return true
+	}
 	parsed, err := metav1.LabelSelectorAsSelector(selector)
-	return selector == nil || err == nil && parsed.Matches(labels.Set(set))
+	return err == nil && parsed.Matches(labels.Set(set))
 }

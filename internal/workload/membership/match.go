@@ -69,9 +69,9 @@ func Match(members []etcd.Member, servers []Server, answered map[uint64]string) 
 		},
 		func(m etcd.Member, s Server) bool {
 			node, responded := answered[m.ID]
-			return (m.Name == "" || responded && node == "") && isAt(m, s) && !slices.ContainsFunc(servers, func(other Server) bool {
-				return other.Machine != s.Machine && isAt(m, other)
-			})
+			hasOnlyAddress := m.Name == "" || (responded && node == "")
+			sharesAddress := func(other Server) bool { return other.Machine != s.Machine && isAt(m, other) }
+			return hasOnlyAddress && isAt(m, s) && !slices.ContainsFunc(servers, sharesAddress)
 		},
 	} {
 		assign(members, servers, result, belongs)

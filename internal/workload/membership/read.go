@@ -173,7 +173,8 @@ func combine(list listing, servers []Server, answers []answer, at time.Time) Mem
 	for _, a := range answers {
 		byNode[a.node] = a
 		if a.err == nil {
-			byID[a.status.ID], answered[a.status.ID] = a, a.node
+			byID[a.status.ID] = a
+			answered[a.status.ID] = a.node
 		}
 	}
 	out := Membership{Path: list.path, Node: map[uint64]string{}}
@@ -192,12 +193,15 @@ func combine(list listing, servers []Server, answers []answer, at time.Time) Mem
 		m.Alarms = alarmsOf(list.alarms, listed.ID)
 		node := answered[listed.ID]
 		if i, ok := matched[listed.ID]; ok {
-			m.Machine, m.HostDeletionPending, node = servers[i].Machine, servers[i].HostDeletionPending, cmp.Or(node, servers[i].Node)
+			m.Machine = servers[i].Machine
+			m.HostDeletionPending = servers[i].HostDeletionPending
+			node = cmp.Or(node, servers[i].Node)
 		}
 		out.Node[listed.ID] = node
 		if own, ok := byID[listed.ID]; ok {
 			m.Answers = model.Known(own.status.Leader != 0, at)
-			m.Version, m.Path = own.status.Version, own.path
+			m.Version = own.status.Version
+			m.Path = own.path
 			m.Database = model.Database{SizeBytes: own.status.Size, InUseBytes: own.status.SizeInUse, QuotaBytes: own.status.Quota}
 			m.Lag = furthest - min(furthest, own.status.Applied)
 		} else {
@@ -240,7 +244,8 @@ func leaderOf(answers map[uint64]answer) uint64 {
 		}
 		switch {
 		case a.status.Term > term:
-			term, leader = a.status.Term, a.status.Leader
+			term = a.status.Term
+			leader = a.status.Leader
 		case a.status.Term == term && a.status.Leader != leader:
 			leader = 0
 		}

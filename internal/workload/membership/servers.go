@@ -25,7 +25,9 @@ func Servers(machines collections.Machines, nodes map[string]*corev1.Node) []Ser
 			server.Addresses = append(server.Addresses, address.Bare(a.Address))
 		}
 		if node := NodeOf(m, nodes); node != nil {
-			server.Node, server.MemberName, server.Gone = node.Name, memberName(node), false
+			server.Node = node.Name
+			server.MemberName = memberName(node)
+			server.Gone = false
 			taken[node.Name] = true
 		}
 		out = append(out, server)
@@ -52,7 +54,8 @@ func NodeOf(m *clusterv1.Machine, nodes map[string]*corev1.Node) *corev1.Node {
 	var inherited *corev1.Node
 	for _, name := range slices.Sorted(maps.Keys(nodes)) {
 		node := nodes[name]
-		if m.Spec.ProviderID != "" && node.Spec.ProviderID == m.Spec.ProviderID || !m.DeletionTimestamp.IsZero() && ranMember(node, m) {
+		hasProviderID := m.Spec.ProviderID != "" && node.Spec.ProviderID == m.Spec.ProviderID
+		if hasProviderID || (!m.DeletionTimestamp.IsZero() && ranMember(node, m)) {
 			if !LeftByAnother(node, m) {
 				return node
 			}

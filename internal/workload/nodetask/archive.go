@@ -94,7 +94,8 @@ func validate(t Task) error {
 		return Refused{"the artifact URL or a proxy variable has a control character or an invalid name"}
 	}
 	for _, s := range c.Settings {
-		if !keyPattern.MatchString(s.Key) || !s.List && max(len(s.Old), len(s.New)) > 1 {
+		hasTooManyValues := !s.List && max(len(s.Old), len(s.New)) > 1
+		if !keyPattern.MatchString(s.Key) || hasTooManyValues {
 			return Refused{fmt.Sprintf("the key %q of config.yaml can't be changed in place", s.Key)}
 		}
 	}
@@ -132,7 +133,8 @@ func contents(t Task) map[string]string {
 		files[folder+"path"] = f.Path
 		if !f.Remove {
 			files[folder+"content"] = string(f.Content)
-			files[folder+"owner"], files[folder+"mode"] = cmp.Or(f.Owner, "0:0"), cmp.Or(f.Mode, "0644")
+			files[folder+"owner"] = cmp.Or(f.Owner, "0:0")
+			files[folder+"mode"] = cmp.Or(f.Mode, "0644")
 		}
 	}
 	return files
@@ -205,7 +207,8 @@ func secrets(c hostchange.Change) []string {
 	}
 	for line := range strings.Lines(lines(texts)) {
 		// A shorter text, such as a number or "true", would hide unrelated parts of the log.
-		if line = strings.TrimSpace(line); len(line) >= 6 {
+		line = strings.TrimSpace(line)
+		if len(line) >= 6 {
 			found = append(found, line)
 		}
 	}

@@ -38,8 +38,7 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 	if err != nil {
 		return err
 	}
-	// An earlier Drover has created pods that read a token from a Secret.
-	if exists && (resultOf(t.Verb, pod).State == Absent || t.needsInput() && hasSecret(pod)) {
+	if exists && needsNewPod(t, pod) {
 		if err := remove(ctx, c, pod); err != nil {
 			return err
 		}
@@ -64,6 +63,12 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 		}
 	}
 	return creationError("Secret", t, err)
+}
+
+// needsNewPod reports whether the pod of a task has ended without a result, or would read a token from a Secret.
+// Earlier releases of Drover have created such pods.
+func needsNewPod(t Task, pod *corev1.Pod) bool {
+	return resultOf(t.Verb, pod).State == Absent || (t.needsInput() && hasSecret(pod))
 }
 
 // Look returns the state of a task, and only reads. A Prepare whose pod lacks its Secret is Absent.

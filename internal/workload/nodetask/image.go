@@ -70,8 +70,9 @@ func staticImage(node string, pods []corev1.Pod) string {
 	var images []string
 	for _, pod := range pods {
 		component := pod.Labels["component"]
-		if pod.Annotations[corev1.MirrorPodAnnotationKey] != "" && pod.Status.Phase == corev1.PodRunning &&
-			slices.Contains(staticComponents, component) && pod.Labels["tier"] == "control-plane" && pod.Name == component+"-"+node {
+		isRunByKubelet := pod.Annotations[corev1.MirrorPodAnnotationKey] != "" && pod.Status.Phase == corev1.PodRunning
+		isOfRKE2 := slices.Contains(staticComponents, component) && pod.Labels["tier"] == "control-plane" && pod.Name == component+"-"+node
+		if isRunByKubelet && isOfRKE2 {
 			images = append(images, pod.Spec.Containers[0].Image)
 		}
 	}

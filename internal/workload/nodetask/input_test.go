@@ -34,7 +34,8 @@ func (p *shellPod) shell(ctx context.Context, line string, args ...string) *exec
 
 func (p *shellPod) Exec(ctx context.Context, _, _, _ string, command []string, input io.Reader) (string, error) {
 	cmd := p.shell(ctx, command[len(command)-1])
-	if cmd.Stdin = input; p.limit > 0 {
+	cmd.Stdin = input
+	if p.limit > 0 {
 		cmd.Stdin = io.LimitReader(input, p.limit)
 	}
 	out, _ := cmd.Output() // a connection that ends early brings no exit code

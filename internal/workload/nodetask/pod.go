@@ -45,8 +45,8 @@ func (t Task) meta() metav1.ObjectMeta {
 // secret, and must work while Secrets can't be written or read.
 func (t Task) isInline() bool {
 	c := t.Change
-	return t.Verb == Prepare && c.Rotation.Keys != hostchange.KeysStay && c.Rotation.Token == "" &&
-		len(c.Settings)+len(c.Files)+len(c.Source.Environment) == 0 && c.Source.ArtifactURL == ""
+	mayContainSecret := c.Rotation.Token != "" || len(c.Settings)+len(c.Files)+len(c.Source.Environment) > 0 || c.Source.ArtifactURL != ""
+	return t.Verb == Prepare && c.Rotation.Keys != hostchange.KeysStay && !mayContainSecret
 }
 
 // hasSecret reports whether the pod of a task reads its archive from a Secret.

@@ -15,7 +15,8 @@ func (h *fakeHost) checkAgain(want string) {
 	dir, before, start := filepath.Dir(h.work), h.run(traces), h.run("cut -d . -f 1 proc/uptime")
 	h.want("grep -rl s3cret "+dir+"/check || true", "")
 	got := h.run("! sh " + dir + "/check/task.sh again || head -n 1 " + dir + "/switch.result")
-	if got = strings.ReplaceAll(got, h.root, ""); got != want {
+	got = strings.ReplaceAll(got, h.root, "")
+	if got != want {
 		h.t.Errorf("got %q, want %q", got, want)
 	}
 	h.want(traces, before)

@@ -12,8 +12,9 @@ import (
 // validateRotation refuses a rotation that the scripts can't do. No error quotes the token.
 func validateRotation(c hostchange.Change) error {
 	r := c.Rotation
+	isKnownWay := r.Keys == hostchange.KeysReload || r.Keys == hostchange.KeysRestart
 	switch {
-	case r.Keys != hostchange.KeysStay && (c.Service != "server" || r.Keys != hostchange.KeysReload && r.Keys != hostchange.KeysRestart):
+	case r.Keys != hostchange.KeysStay && (c.Service != "server" || !isKnownWay):
 		return errors.New("the task has an unknown way to load encryption keys, or is not for a server")
 	case !utf8.ValidString(r.Token) || strings.ContainsFunc(r.Token, func(r rune) bool { return !unicode.IsPrint(r) }):
 		return Refused{"the token has a character that is not printable"}
@@ -34,7 +35,8 @@ func rotationFiles(c hostchange.Change) map[string]string {
 		files["keys"] = string(r.Keys)
 	}
 	if r.Token != "" {
-		files["token"], files["guard.sh"] = r.Token, script("guard.sh")
+		files["token"] = r.Token
+		files["guard.sh"] = script("guard.sh")
 	}
 	if c.From == c.To && len(c.Settings) == 0 && len(c.Files) == 0 {
 		files["alone"] = ""

@@ -69,7 +69,8 @@ func Protected(ctx context.Context, cluster *workload.Cluster, rules drainrule.R
 				return nil, err
 			}
 		}
-		if covering[pod] = Covering(pod, budgets[pod.Namespace]); len(covering[pod]) > 0 && podowner.IsReady(pod) {
+		covering[pod] = Covering(pod, budgets[pod.Namespace])
+		if len(covering[pod]) > 0 && podowner.IsReady(pod) {
 			ready[covering[pod][0]]++
 		}
 	}

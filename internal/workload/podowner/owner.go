@@ -90,7 +90,8 @@ func ofDeployment(d *appsv1.Deployment) Owner {
 	}
 	switch reason {
 	case "ProgressDeadlineExceeded":
-		o.RollsOut, o.PastDeadline = true, true
+		o.RollsOut = true
+		o.PastDeadline = true
 	case "NewReplicaSetCreated", "FoundNewReplicaSet", "ReplicaSetUpdated":
 		o.RollsOut = o.Previous > 0 || min(o.Updated, o.Available) < desired
 	case "NewReplicaSetAvailable":
@@ -111,7 +112,8 @@ func ofStatefulSet(s *appsv1.StatefulSet) Owner {
 		Revision: status.UpdateRevision, revisionLabel: appsv1.StatefulSetRevisionLabel, oneRevision: status.CurrentRevision == status.UpdateRevision,
 	}
 	if update := s.Spec.UpdateStrategy.RollingUpdate; update != nil {
-		o.ToUpdate, o.AtOnce = max(desired-ptr.Deref(update.Partition, 0), 0), atOnce(update.MaxUnavailable, desired)
+		o.ToUpdate = max(desired-ptr.Deref(update.Partition, 0), 0)
+		o.AtOnce = atOnce(update.MaxUnavailable, desired)
 	}
 	// The revisions become equal when all pods are updated and ready, which a partition and OnDelete prevent.
 	switch {

@@ -127,7 +127,8 @@ func (c Client) SetToken(ctx context.Context, token string) error {
 
 // TryAsWorker makes a request as a worker that has only this token. The request has no effect.
 func (c Client) TryAsWorker(ctx context.Context, token string) error {
-	c.user, c.Tokens = secrets.AgentUser, []string{token}
+	c.user = secrets.AgentUser
+	c.Tokens = []string{token}
 	_, err := c.send(ctx, http.MethodGet, "/v1-rke2/readyz", nil)
 	return err
 }
