@@ -41,7 +41,7 @@ func (r reporter) counters(status *controlplanev1.RKE2ControlPlaneStatus) {
 	}
 }
 
-// provenVersionOf returns the former version until a restart has ended, because the host may still revert the change.
+// provenVersionOf returns the previous version until a restart has ended, because the host may still revert the change.
 // Cluster API's topology controller continues an upgrade as soon as status.versions has no lower version.
 func (r reporter) provenVersionOf(m *clusterv1.Machine) string {
 	if seen, _ := r.Observation.MachineByName(m.Name); seen.Restarting() {

@@ -57,7 +57,7 @@ func Overrides(before *controlplanev1.PDBOverridesStatus, s model.Observation) (
 	return &out, added
 }
 
-// changesServer reports whether a pending rollout has begun, and does not only wait for its turn.
+// changesServer reports whether a pending rollout has begun, and does not only wait for a window or a rollout slot.
 func changesServer(s model.Observation) bool {
 	isChanged := func(m model.Machine) bool { return !m.UpToDate() && (m.Deleting || m.Restarting()) }
 	return len(s.Machines) > s.ControlPlane.Replicas || slices.ContainsFunc(s.Machines, isChanged)

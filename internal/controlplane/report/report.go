@@ -29,7 +29,7 @@ type Input struct {
 	// Machines are the owned Machines, with the conditions of the Machine
 	// controller.
 	Machines []*clusterv1.Machine
-	// Observation and Decision are the last of the reconcile.
+	// Observation and Decision are the last ones that the reconcile has made.
 	Observation model.Observation
 	Decision    model.Decision
 	// Order contains the names of the Machines that are to be replaced or deleted,

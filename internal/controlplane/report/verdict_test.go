@@ -115,7 +115,7 @@ func TestVerdicts(t *testing.T) {
 			outdate(in)
 			in.Observation.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: now.Add(72 * time.Hour), Opening: "Monday"}
 		}, first: progressing, last: progressing},
-		"no place": {change: func(in *Input) { outdate(in); in.Observation.ControlPlane.Slot = model.SlotQueued }, first: progressing, last: progressing},
+		"no slot": {change: func(in *Input) { outdate(in); in.Observation.ControlPlane.Slot = model.SlotQueued }, first: progressing, last: progressing},
 		"a canary stops later waves": {change: func(in *Input) {
 			in.Observation.ControlPlane.Waves.Stops = model.WaveHold{ControlPlane: "a/b", Message: "later waves are stopped", Unblock: "revert"}
 		}, rule: plan.StopLaterWaves, first: current, last: current},

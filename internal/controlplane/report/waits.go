@@ -38,9 +38,8 @@ func (r reporter) waits() []controlplanev1.Wait {
 	return out
 }
 
-// wait returns one wait. The wait and its blockers keep their times from the
-// current status, because the Observation has the time of the last observation for
-// some blockers.
+// wait converts one wait for the status. The wait and its blockers keep their start times from the current status,
+// because for some blockers the Observation only has the time at which it was made.
 func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 	var before controlplanev1.Wait
 	same := func(o controlplanev1.Wait) bool { return o.Rule == w.Rule && o.Machine == w.Machine }
