@@ -11,17 +11,17 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// CAs provides the certificate authorities of a cluster's etcd from its
+// CAs provides the CAs of a cluster's etcd from its
 // servers.
 type CAs interface {
-	// EtcdCAs returns the certificate authorities for etcd's clients and
+	// EtcdCAs returns the CAs for etcd's clients and
 	// for its peers. The call has its own deadline.
 	EtcdCAs(ctx context.Context, s *scope.Scope) (clients, peers secrets.CAPair, err error)
 }
 
-// provideEtcdAccess stores the certificate authorities of an inaccessible etcd
+// provideEtcdAccess stores the CAs of an inaccessible etcd
 // in the same Secrets as in every other cluster. The servers return the
-// certificate authorities to clients with the join token of servers. From then
+// CAs to clients with the join token of servers. From then
 // on, Drover accesses etcd and manages its members as in any other cluster.
 func (u *Upkeep) provideEtcdAccess(ctx context.Context, s *scope.Scope) error {
 	if u.CAs == nil || !s.EtcdInaccessible || len(s.NodeNames()) == 0 {

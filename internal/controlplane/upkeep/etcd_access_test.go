@@ -15,7 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// answering is a cluster whose servers give their authorities.
+// answering is a cluster whose servers give their CAs.
 type answering struct {
 	clients, peers secrets.CAPair
 	asked          int
@@ -37,7 +37,7 @@ func hiddenScope() *scope.Scope {
 	}
 }
 
-// The authorities that servers give are kept where every cluster has them.
+// The CAs that servers give are kept where every cluster has them.
 func TestHiddenEtcdIsOpened(t *testing.T) {
 	c := fake.NewFakeClient()
 	other := fake.NewFakeClient()

@@ -13,7 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// identity creates the missing certificate authorities and join tokens while no
+// identity creates the missing CAs and join tokens while no
 // server can have a copy on its disk. Secrets from users are kept.
 func (u *Upkeep) identity(ctx context.Context, s *scope.Scope) error {
 	if exist, err := u.serversMayExist(ctx, s); exist || err != nil {

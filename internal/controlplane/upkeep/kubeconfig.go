@@ -29,9 +29,8 @@ import (
 )
 
 // kubeconfig creates the administrator's kubeconfig once the endpoint is known.
-// kubeconfig updates the Secret if the endpoint or one of the certificate authorities
-// changes, or if half of the client certificate's validity has passed, as soon as the new kubeconfig works.
-// A kubeconfig from another creator is never changed.
+// It updates the Secret if the endpoint or one of the CAs changes, or if half of the client certificate's validity has
+// passed, as soon as the new kubeconfig works. A kubeconfig from another creator is never changed.
 func (u *Upkeep) kubeconfig(ctx context.Context, s *scope.Scope) error {
 	if !s.Cluster.Spec.ControlPlaneEndpoint.IsValid() {
 		return nil
@@ -94,15 +93,14 @@ func (u *Upkeep) renewKubeconfig(ctx context.Context, secret *corev1.Secret, val
 	return nil
 }
 
-// ca is a certificate authority with its private key.
+// ca is the certificate of a CA with its private key.
 type ca struct {
 	certificate *x509.Certificate
 	key         crypto.Signer
 }
 
-// kubeconfigCAs returns the certificate authority with which clients
-// verify the API server, and the certificate authority that signs client
-// certificates. RKE2 separates the two.
+// kubeconfigCAs returns the CA with which clients verify the API server, and the CA that signs client certificates.
+// RKE2 separates the two.
 func (u *Upkeep) kubeconfigCAs(ctx context.Context, s *scope.Scope) (server []byte, signer ca, err error) {
 	serverCA, err := secrets.LookupCA(ctx, u.Client, s.ClusterKey(), secrets.ServerCA)
 	if err != nil {
@@ -134,13 +132,13 @@ func newKubeconfig(cluster, url string, server []byte, signer ca) ([]byte, error
 	if err != nil {
 		return nil, err
 	}
-	// The library supports only one certificate authority for both purposes.
+	// The library supports only one CA for both purposes.
 	config.Clusters[cluster].CertificateAuthorityData = server
 	return clientcmd.Write(*config)
 }
 
 // isCurrentKubeconfig reports whether a kubeconfig is valid and not due for
-// renewal. A restore replaces the two certificate authorities one after the other.
+// renewal. A restore replaces the two CAs one after the other.
 func isCurrentKubeconfig(value []byte, r route, server []byte, signer *x509.Certificate, now time.Time) bool {
 	config, err := clientcmd.Load(value)
 	if err != nil || len(config.Clusters) == 0 || len(config.AuthInfos) == 0 {
@@ -164,7 +162,7 @@ func isCurrentKubeconfig(value []byte, r route, server []byte, signer *x509.Cert
 	return true
 }
 
-// firstCertificateEqual compares the first certificates of two authorities. A
+// firstCertificateEqual compares the first certificates of two CAs. A
 // kubeconfig from another provider may contain only the first certificate.
 func firstCertificateEqual(a, b []byte) bool {
 	left, err := certs.DecodeCertPEM(a)

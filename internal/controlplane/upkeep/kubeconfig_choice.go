@@ -85,7 +85,9 @@ func (c choice) choose(ctx context.Context) ([]byte, error) {
 	return c.meanwhile(ctx, final, problem)
 }
 
-// meanwhile chooses while the desired kubeconfig does not work. problem is nil while the servers get the endpoint.
+// meanwhile chooses a kubeconfig while the desired one, with the route final, does not work. It prefers the current
+// route, then the new URL with builtInName, then earlier endpoints. problem is why the desired kubeconfig fails, and nil
+// while a rollout is still adding the endpoint to the certificates of the servers. The results are those of choose.
 func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]byte, error) {
 	previous := routeOf(c.current)
 	isValid := previous != route{}

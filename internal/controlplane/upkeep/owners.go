@@ -68,7 +68,7 @@ func (u *Upkeep) own(ctx context.Context, key client.ObjectKey, owner metav1.Own
 }
 
 func (u *Upkeep) patchMetadata(ctx context.Context, secret, updated *corev1.Secret) error {
-	// A comparison of the values would triple the garbage of a cluster at rest.
+	// A comparison of the values would triple the allocations for an idle cluster.
 	if equality.Semantic.DeepEqual(secret.ObjectMeta, updated.ObjectMeta) {
 		return nil
 	}

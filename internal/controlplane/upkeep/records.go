@@ -54,7 +54,7 @@ func recorded(cp *controlplanev1.RKE2ControlPlane, annotation string) bool {
 }
 
 // restoreLegacy sets the legacy annotation if an adopted cluster has no Secret
-// for etcd's certificate authority. CAPRKE2 sets the same annotation.
+// for etcd's CA. CAPRKE2 sets the same annotation.
 func (u *Upkeep) restoreLegacy(ctx context.Context, s *scope.Scope, cp *controlplanev1.RKE2ControlPlane) error {
 	if cp.IsLegacy() || !desired.Adopted(cp) {
 		return nil

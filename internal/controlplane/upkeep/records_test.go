@@ -77,7 +77,7 @@ func TestRecordsSurviveAReplacementOfTheObject(t *testing.T) {
 		"all servers gone":         {[]func(*clustertest.World){up}, map[string]string{firstServer: "drover", initialized: "true"}},
 		"an adopted cluster":       {[]func(*clustertest.World){servers(3), up, without(agentToken)}, map[string]string{initialized: "true"}},
 		"an adopted legacy one":    {[]func(*clustertest.World){servers(3), up, without(agentToken, etcdCA)}, map[string]string{initialized: "true", legacy: ""}},
-		"an authority is missing":  {[]func(*clustertest.World){servers(3), up, without(etcdCA)}, map[string]string{firstServer: "drover", initialized: "true"}},
+		"a CA is missing":          {[]func(*clustertest.World){servers(3), up, without(etcdCA)}, map[string]string{firstServer: "drover", initialized: "true"}},
 		"remediation in progress":  {[]func(*clustertest.World){servers(2), up, remediated}, map[string]string{firstServer: "drover", initialized: "true", remediation: `{"machine":"gone","timestamp":"2026-01-02T03:04:05Z","retryCount":2}`}},
 		"remediation long past":    {[]func(*clustertest.World){servers(1), up, remediated, created}, map[string]string{firstServer: "drover", initialized: "true"}},
 		"the replacement is there": {[]func(*clustertest.World){servers(3), up, remediated}, map[string]string{firstServer: "drover", initialized: "true"}},

@@ -45,8 +45,9 @@ func replacementIsPending(s *scope.Scope, record controlplanev1.LastRemediationS
 	return staying(s) < int(s.ControlPlane.Spec.ReplicasOrDefault())
 }
 
-// keepsSlot reports whether the record is the only sign that the new server of a rollout has
-// failed. Without the record, a rollout that waits would give up its place.
+// keepsSlot reports whether the control plane needs the record to keep its rollout slot. That is the case between the
+// deletion of an unhealthy server and the creation of its replacement: only the record then shows that the new server
+// of a rollout has failed, and without it a rollout that waits would give up its slot.
 func keepsSlot(s *scope.Scope, record controlplanev1.LastRemediationStatus) bool {
 	replaced, exists := s.Machines[record.Machine]
 	isLeavingOrGone := !exists || !desired.Stays(replaced)

@@ -1,5 +1,5 @@
 // Package upkeep maintains the objects around a control plane whose changes are
-// harmless: certificate authorities, tokens, the kubeconfig, owner references,
+// harmless: CAs, tokens, the kubeconfig, owner references,
 // labels, annotations and timeouts.
 //
 // Upkeep is independent of the order of a rollout. Every step can run at any
@@ -45,7 +45,7 @@ type Upkeep struct {
 	// CrossNamespaceReferences allows specs to reference Secrets in other
 	// namespaces.
 	CrossNamespaceReferences bool
-	// CAs provides etcd's certificate authorities from the servers. Nil
+	// CAs provides etcd's CAs from the servers. Nil
 	// disables the corresponding step.
 	CAs CAs
 	// Kubeconfigs tries a kubeconfig before the kubeconfig is written. Nil means that none is tried.
@@ -90,7 +90,7 @@ type step struct {
 }
 
 // steps returns the steps in the order that is best for the first run: the
-// authorities sign the kubeconfig.
+// CAs sign the kubeconfig.
 func steps() []step {
 	return []step{
 		{does: "restore the records of the control plane", run: (*Upkeep).records},

@@ -72,7 +72,7 @@ func TestKubeconfigUsesBothCAs(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := certificate.CheckSignatureFrom(signer.certificate); err != nil {
-		t.Errorf("the client certificate is not signed by the clients' authority: %v", err)
+		t.Errorf("the client certificate is not signed by the client CA: %v", err)
 	}
 	if certificate.Subject.CommonName != "kubernetes-admin" || strings.Join(certificate.Subject.Organization, ",") != "system:masters" {
 		t.Errorf("subject %s", certificate.Subject)
@@ -105,8 +105,8 @@ func TestKubeconfigIsRenewedInTime(t *testing.T) {
 		"before half of its life":    {value, url, server, signer, 181 * day, true},
 		"after half of its life":     {value, url, server, signer, 184 * day, false},
 		"another endpoint":           {value, "https://10.0.0.2:6443", server, signer, 0, false},
-		"another server authority":   {value, url, otherServer, signer, 0, false},
-		"another client authority":   {value, url, server, otherSigner, 0, false},
+		"another server CA":          {value, url, otherServer, signer, 0, false},
+		"another client CA":          {value, url, server, otherSigner, 0, false},
 		"not readable":               {[]byte("{"), url, server, signer, 0, false},
 		"empty":                      {nil, url, server, signer, 0, false},
 		"more certificates in a row": {value, url, append(append([]byte{}, server...), otherServer...), signer, 0, true},
