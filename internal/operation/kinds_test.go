@@ -203,7 +203,7 @@ func (w *world) apply() {
 }
 
 // move deletes the objects as clusterctl does, and creates them again. The API server drops
-// their status. The owner of the object keeps its former UID, as with a backup tool.
+// their status. The owner of the object keeps its previous UID, as with a backup tool.
 func (w *world) move() {
 	w.t.Helper()
 	w.patch(w.cluster, func() { w.cluster.Spec.Paused = ptr.To(true) })

@@ -225,7 +225,7 @@ func pausedOf(object client.Object, t Target) string {
 	}
 }
 
-// own makes the Cluster an owner, in place of a former Cluster of the same name. The same patch records the creation,
+// own makes the Cluster an owner, in place of a previous Cluster of the same name. The same patch records the creation,
 // so that the queue keeps its order in a move to another management cluster.
 func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Cluster) (T, error) {
 	if !r.kind.Owned || cluster == nil {

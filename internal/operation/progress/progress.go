@@ -13,8 +13,9 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
-// Writer writes the witnesses of operations. A write fails with a conflict if its object has
-// changed since the scope was loaded. The scope then contains what was written.
+// Writer writes the record of an operation, and the annotations of the control plane that also show its start and end.
+// A write fails with a conflict if its object has changed since the scope was loaded. After a successful write, the
+// scope contains what was written.
 type Writer struct{ Client client.Client }
 
 // End records the final phase of an operation, first in the control plane and then in the record.
@@ -23,7 +24,8 @@ func (w Writer) End(ctx context.Context, s *scope.Scope, op *record.Operation, p
 	if op.Record != nil {
 		rec = op.Record
 	}
-	// An old end that the list has dropped must not displace a newer one.
+	// The control plane lists a limited number of ended operations. An operation that has ended earlier is only added
+	// if there is room, so that it does not displace a newer one.
 	if cp := s.ControlPlane.DeepCopy(); (!op.Phase().Ended() || record.CanList(cp)) && op.Kind.ListEnd(cp, op.Name, rec.Source, phase) {
 		if err := w.Patch(ctx, s, cp); err != nil {
 			return err
