@@ -58,7 +58,7 @@ func (r *Reconciler) skip(ctx context.Context, set *clusterv1.MachineSet, failin
 	case value == current:
 		return nil
 	case hasRecord:
-		return r.withdraw(ctx, set) // the former value may have a second owner
+		return r.withdraw(ctx, set) // the previous value may have a second owner
 	}
 	if _, err := r.apply(ctx, set, map[string]string{skipAnnotation: value, recordAnnotation: value}); err != nil {
 		return fmt.Errorf("failed to skip preflight checks of MachineSet %s: %w", set.Name, err)

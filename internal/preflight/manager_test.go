@@ -83,7 +83,7 @@ func TestAtRestThereIsNoRequestAndLittleInMemory(t *testing.T) {
 	))))
 }
 
-// A Deployment of an earlier release may run this image with its former role.
+// A Deployment of an earlier release may run this image with its previous role.
 func TestTheManagerRunsWithoutPermissionForMachineSets(t *testing.T) {
 	need.Time(t)
 	w := newWorld(t)

@@ -30,7 +30,7 @@ const RemediatedEvent = "WorkerRemediated"
 const NotRemediatedEvent = "WorkerNotRemediated"
 
 // remediationRecheck is the interval while a failed worker is left. No watch reports that a window has closed, or that
-// an obstacle has ended.
+// another reason to wait has ended.
 const remediationRecheck = time.Minute
 
 // isLeftToRollout reports whether the MachineSet of a marked worker leaves the deletion to the rollout of the
