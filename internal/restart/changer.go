@@ -1,8 +1,8 @@
 // Package restart carries out the steps of a change in place, for servers and workers. The package does not decide
 // whether a step is safe: the planner does for servers, and package plan/worker for workers.
 //
-// The progress of a change is a Record on the Machine. Every write of a Machine fails with a conflict if the Machine
-// has changed since the read.
+// The progress of a change is a ChangeRecord on the Machine. Every write of a Machine fails with a conflict if the
+// Machine has changed since the read.
 package restart
 
 import (

@@ -22,7 +22,7 @@ const reportTime = time.Minute
 const checkInterval = time.Minute
 
 // outcome returns the state of StepSwitch. A failed change counts as reverted once an operator has taken the server back
-// to the former release. Otherwise the Machine would receive a version that its host does not run.
+// to the previous release. Otherwise the Machine would receive a version that its host does not run.
 func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Subject, r ChangeRecord) (model.ChangeState, string, error) {
 	var err error
 	if r.State != model.ChangeFailed {

@@ -14,8 +14,8 @@ import (
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
-// startTime is how long the pod of a Switch may take to start. The reasons for a restart must not get old while a
-// kubelet is away.
+// startTime is how long the pod of a Switch may take to start before it is deleted. Otherwise a kubelet that comes back
+// much later would restart RKE2, when the checks that allowed the restart are outdated.
 const startTime = 45 * time.Second
 
 // Follow does the harmless work of a running step, and writes the state of the step to the record. Follow never

@@ -13,7 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
-// ChangeRecord is the change of one Machine, as stored in the annotation controlplanev1.ChangeAnnotation. A Record contains
+// ChangeRecord is the change of one Machine, as stored in the annotation controlplanev1.ChangeAnnotation. It contains
 // no secrets.
 type ChangeRecord struct {
 	// ID is the ID of the tasks. Each attempt has another ID.
@@ -115,6 +115,6 @@ func (r ChangeRecord) store(m *clusterv1.Machine) {
 	if before, _ := RecordOf(m); before.ID != r.ID || before.Step != r.Step || before.State != r.State {
 		r.Since = metav1.Now()
 	}
-	text, _ := json.Marshal(r) // a Record has no value that fails
+	text, _ := json.Marshal(r) // every ChangeRecord can be marshaled
 	m.Annotations[controlplanev1.ChangeAnnotation] = string(text)
 }

@@ -63,7 +63,7 @@ func (r ChangeRecord) OnlyRenews() bool { return r.OnlyRestart && !r.IsRotation(
 
 // mark notes on the Machine what the restart has rotated. at is the time of the restart.
 func (r ChangeRecord) mark(m *clusterv1.Machine, at time.Time) {
-	// After a failure, a healthy API server may still use the former keys, and the next round would make Secrets unreadable.
+	// After a failure, a healthy API server may still use the previous keys, and the next round would make Secrets unreadable.
 	if r.IsRotation() && r.State == model.ChangeSucceeded {
 		m.Annotations[controlplanev1.RotatedAnnotation] = r.Restart.Mark
 	}
@@ -72,7 +72,7 @@ func (r ChangeRecord) mark(m *clusterv1.Machine, at time.Time) {
 	}
 }
 
-// forgetExpiry removes the expiry of the former certificates from the RKE2Config. Upkeep records the new expiry.
+// forgetExpiry removes the expiry of the previous certificates from the RKE2Config. Upkeep records the new expiry.
 func (c *Changer) forgetExpiry(ctx context.Context, s *Subject) error {
 	if s.Config == nil || s.Config.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation] == "" {
 		return nil
