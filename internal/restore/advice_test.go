@@ -83,7 +83,7 @@ var problems = map[string]problem{
 	},
 }
 
-// Each obstacle stops a restore with consent before the first deletion, and fails a drill.
+// Each problem stops a confirmed restore before the first deletion, and fails a dry run.
 func TestProblems(t *testing.T) {
 	t.Parallel()
 	for part, o := range problems {

@@ -22,7 +22,7 @@ func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Rest
 	if cause != nil {
 		rec = nil
 	}
-	// A dry run with an outdated object fails, and the verification may have taken hours.
+	// The verification may have taken hours, and a trial write of an outdated object fails, so the scope is read again.
 	s, err := r.load(ctx, operation.Target{Cluster: s.Cluster, ControlPlane: s.ControlPlane})
 	if s == nil {
 		return recheckAfter, err
@@ -39,16 +39,16 @@ func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Rest
 	case cause != nil && !refused:
 		return retry, r.report(ctx, object, failed(cause))
 	case blocked && !refused && mayClearByItself:
-		return retry, r.report(ctx, object, drilled(s, rec, controlplanev1.RestorePendingReason, problem))
+		return retry, r.report(ctx, object, dryRunResult(s, rec, controlplanev1.RestorePendingReason, problem))
 	case blocked:
-		return 0, r.report(ctx, object, drilled(s, rec, controlplanev1.RestoreRefusedReason, problem))
+		return 0, r.report(ctx, object, dryRunResult(s, rec, controlplanev1.RestoreRefusedReason, problem))
 	default:
-		return 0, r.report(ctx, object, drilled(s, rec, controlplanev1.RestoreDrillPassedReason, model.Wait{}))
+		return 0, r.report(ctx, object, dryRunResult(s, rec, controlplanev1.RestoreDrillPassedReason, model.Wait{}))
 	}
 }
 
-// incomplete reports whether the Cluster is still being provisioned, or a read has failed. An
-// obstacle may then pass without the user.
+// incomplete reports whether the Cluster is still being provisioned, or a read has failed. What blocks the restore may
+// then end without the user.
 func incomplete(c model.Cluster) bool {
 	return !c.InfrastructureReady || c.Endpoint == "" || !c.Template.Known || !c.Certificates.Known || !c.BootstrapData.Known
 }

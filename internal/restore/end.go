@@ -14,8 +14,8 @@ import (
 	"github.com/drover-project/drover/internal/operation/progress"
 )
 
-// finish reports the end of a restore, after every witness of the end is written. A witness
-// that was lost is written again.
+// finish reports the end of a restore in its status. It first writes the end to the control plane and to the record,
+// where it is missing. Each of the three proves the end, so the restore does not run again if a tool resets the others.
 func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *record.Operation) error {
 	if !op.NameTaken {
 		// A record of the first format has no source. The time identifies a file.
@@ -81,7 +81,7 @@ func (r *Reconciler) discard(ctx context.Context, s *scope.Scope, name string, r
 	if rec == nil || rec.Phase == record.Canceled {
 		return nil
 	}
-	// Servers may have been deleted for the copy of a record that was started.
+	// If the record shows a start, servers may have been deleted, and the copy may be the only backup of their data.
 	own := rec.Cluster == s.Cluster.Name && rec.Phase != record.Started
 	rec.Phase = record.Canceled
 	if _, err := rec.Save(ctx, r.Client, s.Cluster, name); err != nil {

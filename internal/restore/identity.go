@@ -50,7 +50,7 @@ func differences(ctx context.Context, r client.Reader, s *scope.Scope, identity 
 }
 
 // KeepIdentity writes the Secrets of the cluster again if a tool has set them back or deleted them during a restore.
-// Without the restored certificate authorities, Drover can't reach the restored server.
+// Without the restored CAs, Drover can't reach the restored server.
 func (w Writer) KeepIdentity(ctx context.Context, s *scope.Scope) error {
 	if !hasStarted(s) || RemovesPreviousServers(s) || s.Paused() {
 		return nil
@@ -58,8 +58,8 @@ func (w Writer) KeepIdentity(ctx context.Context, s *scope.Scope) error {
 	return w.AdoptIdentity(ctx, s)
 }
 
-// AdoptIdentity writes the certificate authorities and the tokens of the restored data into the Secrets of the cluster.
-// RKE2 uses those from the data in any case. Call AdoptIdentity only when no former server is left.
+// AdoptIdentity writes the CAs and the tokens of the restored data into the Secrets of the cluster.
+// RKE2 uses those from the data in any case. Call AdoptIdentity only when no previous server is left.
 func (w Writer) AdoptIdentity(ctx context.Context, s *scope.Scope) error {
 	identity := s.Operation.Record.Identity
 	lacking, err := differences(ctx, w.Live, s, identity)
@@ -79,7 +79,7 @@ func (w Writer) AdoptIdentity(ctx context.Context, s *scope.Scope) error {
 	return errors.Join(append(failures, secrets.PreserveTokens(ctx, w.Client, w.Live, s.ClusterKey(), identity.Token, identity.AgentToken))...)
 }
 
-// retireToken lists the token of the Secret as a former one, so that no machine gets that token if a tool writes the
+// retireToken lists the token of the Secret as a previous one, so that no machine gets that token if a tool writes the
 // token back. The token is kept, because it opens the other snapshots of the cluster.
 func (w Writer) retireToken(ctx context.Context, s *scope.Scope, restored string) error {
 	current, err := secrets.LookupToken(ctx, w.Live, s.ClusterKey())

@@ -1,7 +1,7 @@
 package restore
 
 // A Cluster that is created again does not know which restores have ended. An RKE2Restore that was left in Git would run
-// again, with its old consent.
+// again, with its old confirmation.
 
 import (
 	"slices"
@@ -12,8 +12,9 @@ import (
 	"github.com/drover-project/drover/internal/snapshot/file"
 )
 
-// hasDoubtfulConfirmation reports whether a request has a consent before Drover has asked, for a file that an earlier
-// Cluster may have restored. A consent that is added later answers the question of this Cluster.
+// hasDoubtfulConfirmation reports whether an RKE2Restore is already confirmed while its data are verified, and names a
+// file that an earlier Cluster may have restored. Such a confirmation may be left from that Cluster, so it only counts
+// with spec.clusterUID. A confirmation that is added after the verification is meant for this Cluster.
 func hasDoubtfulConfirmation(s *scope.Scope, q record.Request, nodes []file.Node) bool {
 	name, isFile := record.FileOf(q.Source)
 	return isFile && !confirmation(&record.Operation{Request: q}).LossSince.IsZero() && mayPredateCluster(s, name, nodes)
@@ -34,7 +35,7 @@ func mayPredateCluster(s *scope.Scope, name string, nodes []file.Node) bool {
 	}
 }
 
-// isForThisCluster reports whether the consent of the scope's verified restore counts for the Cluster.
+// isForThisCluster reports whether the confirmation of the scope's verified restore counts for the Cluster.
 func isForThisCluster(s *scope.Scope) bool {
 	if uid := spec(s.Operation).ClusterUID; uid != "" {
 		return uid == string(s.Cluster.UID)

@@ -125,7 +125,7 @@ func TestGitWritesTheRotatedTokenBack(t *testing.T) {
 	w.Expect(in.AgentToken).To(Equal(identity.AgentToken))
 	w.Expect(in.CAs.Server.Cert).To(Equal(w.serverCA))
 
-	t.Log("Drover needs the restored certificate authority to reach the server")
+	t.Log("Drover needs the restored CA to reach the server")
 	w.pause(false)
 	w.Eventually(func() (secrets.CAPair, error) {
 		return secrets.LookupCA(t.Context(), api, w.key("c"), secrets.ServerCA)
@@ -146,7 +146,7 @@ func TestGitWritesTheRotatedTokenBack(t *testing.T) {
 	w.Eventually(w.machines).Should(HaveLen(2))
 }
 
-// Git prunes the RKE2Restore after the start, and writes its certificate authority back.
+// Git prunes the RKE2Restore after the start, and writes its CA back.
 func TestIdentityOutlivesTheRKE2Restore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -179,7 +179,7 @@ func TestGitSetsTheVersionBack(t *testing.T) {
 	w.Expect(w.awaitServer("back").Spec.Version).To(Equal("v1.36.3+rke2r1"))
 }
 
-// The token was stored with "echo TOKEN | base64", and the Secret of the authority has a further key.
+// The token was stored with "echo TOKEN | base64", and the Secret of the CA has a further key.
 func TestSecretsWithTheSameMeaningStay(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
@@ -213,7 +213,7 @@ func TestSecretBecomesImmutableAfterTheStart(t *testing.T) {
 	w.Eventually(w.token).Should(Equal(token))
 }
 
-// Each write that follows the start stops the restore before the start, and fails a drill.
+// Each write that follows the start stops the restore before the start, and fails a dry run.
 func TestRefusedWrites(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -310,7 +310,7 @@ func TestNewerSnapshotNeedsConfirmationWithoutServers(t *testing.T) {
 	w.awaitServer("back")
 }
 
-// A Cluster is created again from Git, where an RKE2Restore was left with its consent.
+// A Cluster is created again from Git, where an RKE2Restore was left with its confirmation.
 func TestOldRestoreInGit(t *testing.T) {
 	t.Parallel()
 	for name, answer := range map[string]func(*world) string{
@@ -355,7 +355,7 @@ func TestOldRestoreInGit(t *testing.T) {
 	}
 }
 
-// A Cluster is created again with its certificate authorities from Git, and starts empty. The old RKE2Restore comes later.
+// A Cluster is created again with its CAs from Git, and starts empty. The old RKE2Restore comes later.
 func TestOldRestoreInGitAfterAnEmptyStart(t *testing.T) {
 	t.Parallel()
 	const namedByUser = "before-upgrade-1765950000.zip"

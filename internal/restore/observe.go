@@ -36,7 +36,7 @@ type Observer struct {
 	Storage *storage.Storage
 	// Members asks the etcd members directly. Nil means that they are not asked.
 	Members Members
-	// ManagementCA contains the certificate authorities of the management cluster's API
+	// ManagementCA contains the CAs of the management cluster's API
 	// server in PEM format. Empty if unknown.
 	ManagementCA []byte
 	// DryRun tries the writes that follow the start of a verified restore. Nil means that they are not tried.
@@ -147,7 +147,7 @@ func (o Observer) copyOfData(ctx context.Context, s *scope.Scope) model.Fact[boo
 	}
 	switch {
 	case op.Record == nil && op.Request.Failure != "":
-		return missing(op.Request.Failure) // the condition is only the reason of the missing record
+		return missing(op.Request.Failure) // the condition only explains why there is no record
 	case op.Record == nil:
 		return model.Unknown[bool](BeingVerified, o.Now())
 	case o.Storage == nil:
@@ -178,7 +178,7 @@ func LookForCopy(ctx context.Context, buckets storage.Storage, cp *controlplanev
 	return err
 }
 
-// RemovesPreviousServers reports whether a restore is deleting the former servers.
+// RemovesPreviousServers reports whether a restore is deleting the previous servers.
 func RemovesPreviousServers(s *scope.Scope) bool {
 	return hasStarted(s) && len(s.Machines) > 0 && !hasRestoredServer(s)
 }
@@ -187,7 +187,7 @@ func hasStarted(s *scope.Scope) bool {
 	return s.Operation.Is(record.Restores) && s.Operation.Phase() == record.Started
 }
 
-// hasRestoredServer reports whether the server of the current restore exists. No former server is left then.
+// hasRestoredServer reports whether the server of the current restore exists. No previous server is left then.
 func hasRestoredServer(s *scope.Scope) bool {
 	return len(s.Machines.Filter(func(m *clusterv1.Machine) bool { return IsRestored(s, m) })) > 0
 }

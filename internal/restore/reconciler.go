@@ -27,7 +27,7 @@ import (
 type Reconciler struct {
 	operation.Lifecycle
 	Verifier *Verifier
-	// Observe observes a control plane for a drill. Observe must not share its memory with
+	// Observe observes a control plane for a dry run. Observe must not share its memory with
 	// the controller of control planes.
 	Observe func(ctx context.Context, s *scope.Scope) (model.Observation, error)
 

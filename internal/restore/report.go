@@ -110,7 +110,8 @@ func progressOf(s *scope.Scope, name string, rec *record.Record) state {
 	return out
 }
 
-// isOver reports whether the record has overtaken a wait. The status of the control plane follows later.
+// isOver reports whether the record shows that a wait of the control plane has ended. The status of the control plane
+// is updated later than the record: for example, it can still wait for the confirmation of a restore that has started.
 func isOver(w controlplanev1.Wait, rec *record.Record) bool {
 	verifies := w.Rule == plan.VerifyDataBeforeRestore && model.WaitCause(w.Cause) == model.CauseWork
 	return verifies || (rec.Phase == record.Started && w.Rule == plan.AcceptLossBeforeRestore)
@@ -140,8 +141,8 @@ func ended(rec *record.Record) state {
 	}
 }
 
-// drilled reports the result of a drill. The record is nil if the data are not verified.
-func drilled(s *scope.Scope, rec *record.Record, reason string, problem model.Wait) state {
+// dryRunResult returns the state after a dry run. The record is nil if the data are not verified.
+func dryRunResult(s *scope.Scope, rec *record.Record, reason string, problem model.Wait) state {
 	out := state{record: rec, verified: verified(s.ControlPlane, rec), completed: condition(metav1.ConditionFalse, reason, problem.Message)}
 	if rec == nil {
 		out.verified = condition(metav1.ConditionFalse, controlplanev1.VerificationFailedReason, problem.Message)

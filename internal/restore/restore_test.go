@@ -152,7 +152,7 @@ func TestStartIsForgotten(t *testing.T) {
 	w.complete("back")
 }
 
-// Without the certificate authority, the data of another cluster would not be recognized.
+// Without the CA, the data of another cluster would not be recognized.
 func TestCAIsInvalid(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
@@ -162,7 +162,7 @@ func TestCAIsInvalid(t *testing.T) {
 	w.await("back", isPending, "The data are not verified", "c-ca")
 }
 
-// A drill waits for a Cluster that is still being provisioned.
+// A dry run waits for a Cluster that is still being provisioned.
 func TestEarlyDryRun(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -176,7 +176,7 @@ func TestEarlyDryRun(t *testing.T) {
 	w.await("drill", controlplanev1.RestoreDrillPassedReason)
 }
 
-// A drill with consent changes nothing, and does not hold up the control plane.
+// A confirmed dry run changes nothing, and does not hold up the control plane.
 func TestDryRun(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -191,7 +191,7 @@ func TestDryRun(t *testing.T) {
 	w.Expect(api.Update(t.Context(), r)).To(MatchError(ContainSubstring("verifyOnly can't change")))
 }
 
-// The data of a neighbour need a consent of their own, and the own token stays available.
+// The data of a neighbour need a confirmation of their own, and the own token stays available.
 func TestDataOfAnotherCluster(t *testing.T) {
 	t.Parallel()
 	for name, own := range map[string]string{"its token is kept in the namespace": "another", "it has the same token": token} {

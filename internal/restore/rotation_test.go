@@ -1,6 +1,6 @@
 package restore_test
 
-// Restores and rotations share the slot, so one manager tests both.
+// A cluster has one current operation, a restore or a rotation, so one manager tests both.
 
 import (
 	"fmt"

@@ -32,7 +32,7 @@ import (
 	"github.com/drover-project/drover/test/etcdtest"
 )
 
-// fixture is a control plane with one server, and a verified restore with consent.
+// fixture is a control plane with one server, and a verified and confirmed restore.
 type fixture struct {
 	*clustertest.World
 	Gomega

@@ -49,7 +49,7 @@ type data struct {
 }
 
 // Verify reads all data of a request, opens the data with a token, and writes a prepared copy
-// to the bucket. The copy of a drill is empty, and only proves that the bucket accepts
+// to the bucket. The copy of a dry run is empty, and only proves that the bucket accepts
 // uploads. No error contains a secret.
 func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request) (*record.Record, error) {
 	b, err := v.Storage.Open(ctx, s.ControlPlane)
@@ -134,7 +134,7 @@ func upload(ctx context.Context, b *bucket.Bucket, path string, rec *record.Reco
 
 // open adds the identity of the data to the record. The data belong to another cluster if
 // only the token of another Cluster opens them, or if servers have started with another
-// certificate authority.
+// CA.
 func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, rec *record.Record) error {
 	token, err := secrets.LookupToken(ctx, v.Live, s.ClusterKey())
 	if err != nil && !secrets.IsNotFound(err) {
@@ -175,8 +175,8 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 	return err
 }
 
-// containsCA reports whether a bundle has a certificate for the key of an authority.
-// Both are in PEM format. Only the first certificate of the authority counts, because
+// containsCA reports whether a bundle has a certificate for the key of a CA.
+// Both are in PEM format. Only the first certificate of the CA counts, because
 // clusters can share the root of their chains.
 func containsCA(bundle, ca []byte) bool {
 	own := publicKeys(ca)

@@ -16,8 +16,8 @@ import (
 // ErrChanged means that the RKE2Restore was changed or deleted before the start was complete.
 var ErrChanged = errors.New("the RKE2Restore has changed")
 
-// Writer writes the progress of restores. A write fails with a conflict if its object has
-// changed since the scope was loaded. The scope then contains what was written.
+// Writer writes the progress of restores. A write fails with a conflict if its object has changed since the scope was
+// loaded. After a successful write, the scope contains what was written.
 type Writer struct {
 	Client client.Client
 	// Live reads without a cache.
