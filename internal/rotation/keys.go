@@ -34,7 +34,7 @@ var (
 )
 
 // restartAndReload is the only safe way to give a server the datastore's keys by hand. The Node shows the new file at
-// once, but the API server reads the file once a minute. A pass over all Secrets in between would use the former key.
+// once, but the API server reads the file once a minute. A pass over all Secrets in between would use the previous key.
 const restartAndReload = "pause the Cluster, restart RKE2 on that server, and unpause the Cluster two minutes after the start"
 
 // keyServer is a server and its key file according to the Node.

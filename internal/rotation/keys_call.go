@@ -38,7 +38,7 @@ func unknownKeys(format string, args ...any) keyVerdict {
 	return keyVerdict{state: model.CallUnknown, message: fmt.Sprintf(format, args...)}
 }
 
-// judgeKeys is the only place that decides whether a call for keys is safe. last is the attempt before.
+// judgeKeys is the only function that decides whether a call for keys is safe. last is the previous attempt.
 func (c Caller) judgeKeys(ctx context.Context, s *scope.Scope, r *record.Rotation, last record.Attempt) keyVerdict {
 	call, known := keyCalls[r.Call()]
 	if !known {
@@ -92,9 +92,9 @@ func wayOut(s *scope.Scope, r *record.Rotation) string {
 	return removeFiles + ", or delete the Machine"
 }
 
-// judgeUnchanged handles Nodes that all agree with the datastore. The Nodes miss a server that has failed between its
-// key file and its Node, so the server of the last attempt has to show its file. The answer also shows that the
-// server's requests to its API server do not hang, and with them an earlier call.
+// judgeUnchanged handles the case that all Nodes show the same keys as the datastore. A server may have written a new
+// key file and then failed to update its Node, so judgeUnchanged also asks the server of the last attempt for its keys.
+// RKE2 needs its API server for that response, so a response also shows that no earlier call hangs in the API server.
 func (c Caller) judgeUnchanged(ctx context.Context, s *scope.Scope, r *record.Rotation, v keyView, last record.Attempt) keyVerdict {
 	state, message := withoutEffect(last)
 	// After any other call than ReplaceKey, the datastore has all keys that are in use.
@@ -131,7 +131,8 @@ func (c Caller) judgeUnsaved(ctx context.Context, s *scope.Scope, r *record.Rota
 	return keyVerdict{state: model.CallFailed, unsaved: k.machine, message: "the server has not written its new keys to the datastore"}
 }
 
-// isAhead reports whether the call turns the stored keys into those of a server.
+// isAhead reports whether the key names of a server, own, are the result of the call on the stored names. For example,
+// with the stored keys [a b], AddKey gives [a b c], and UseKey gives [b a].
 func isAhead(call model.Call, own, stored []string) bool {
 	if len(own) == 0 || len(stored) == 0 {
 		return false

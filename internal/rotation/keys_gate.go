@@ -24,9 +24,10 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// ReplaceKey removes the former key, with which the other API servers write until they restart. A Secret that they
-// create is missed by RKE2's pass, and so is a Secret that they update, because the pass ignores conflicts (k3s:
-// updateSecrets in pkg/server/handlers). The gate is an admission policy that refuses such writes.
+// The gate is an admission policy that makes Secrets read-only during the call ReplaceKey. That call removes the previous
+// key, but the other API servers write with it until they restart. RKE2's pass, which encrypts all Secrets again, misses
+// a Secret that they create. It also misses a Secret that they update, because the pass ignores conflicts (k3s:
+// updateSecrets in pkg/server/handlers).
 const (
 	gateLabel = "app.kubernetes.io/name"
 	gateName  = "drover-rotation"

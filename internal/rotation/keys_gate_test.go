@@ -173,7 +173,7 @@ func TestSecretsAreReadOnlyWhileAServerHasThePreviousKey(t *testing.T) {
 	advance(model.RotationRestart)
 	w.expectReadOnly(ctx)
 
-	t.Log("the gate stays for a server that came back with the former key")
+	t.Log("the gate stays for a server that came back with the previous key")
 	w.servers["b"].restart()
 	w.Expect(w.management.Create(ctx, w.scope.Machines["c"])).To(Succeed())
 	advance(model.RotationWorkers)

@@ -21,7 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// request puts a pending rotation into the slot of a cluster whose workers have their own token.
+// request makes a pending rotation the current operation of a cluster whose workers have their own token.
 func (w *callWorld) request(what model.RotationSubject) {
 	w.scope.ControlPlane.Spec.Replicas = new(int32(len(w.servers)))
 	metav1.SetMetaDataAnnotation(&w.scope.ControlPlane.ObjectMeta, controlplanev1.FirstServerByAnnotation, controlplanev1.FirstServerByDrover)

@@ -14,9 +14,9 @@ import (
 	"github.com/drover-project/drover/internal/workload/supervisor"
 )
 
-// repeatRestarts makes servers due again that came back with former keys, and reports whether the round goes on.
-// A host proves only that the API server uses the file on the disk. That file comes from another supervisor, which
-// sends its own file if its read of the datastore fails (k3s: serveBootstrap in pkg/cluster).
+// repeatRestarts schedules a second restart for servers that came back with previous keys, and reports whether the round
+// goes on. After a restart, a host only proves that its API server uses the key file on the disk. That file comes from
+// another supervisor, which sends its own file if its read of the datastore fails (k3s: serveBootstrap in pkg/cluster).
 func (w Writer) repeatRestarts(ctx context.Context, s *scope.Scope, r record.Rotation) (bool, error) {
 	behind, err := w.Caller.serversBehind(ctx, s, &r)
 	if err != nil || len(behind) == 0 {

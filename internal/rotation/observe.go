@@ -139,7 +139,7 @@ func spec(op *record.Operation) controlplanev1.RKE2RotationSpec {
 	return controlplanev1.RKE2RotationSpec{}
 }
 
-// outageAccepted reports the user's consent. After the start, the consent can't be withdrawn.
+// outageAccepted reports whether the user has confirmed an outage. After the start, the confirmation can't be withdrawn.
 func outageAccepted(op *record.Operation) bool {
 	wasAccepted := op.Rotating() != nil && op.Rotating().OutageAccepted
 	return spec(op).AcceptOutage || wasAccepted

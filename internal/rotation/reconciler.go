@@ -1,6 +1,6 @@
 // Package rotation contains the controller of RKE2Rotations, and the reads and writes of a rotation: the observation,
 // the steps of the record, the calls to RKE2's supervisor, and the restarts of workers. The controller reports the
-// progress, and completes the witnesses of an end. The planner of the control plane decides all steps.
+// progress, and writes the end of a rotation where it is missing. The planner of the control plane decides all steps.
 package rotation
 
 import (
@@ -91,8 +91,8 @@ func (r *Reconciler) load(ctx context.Context, t operation.Target) (*scope.Scope
 	return s, err
 }
 
-// finish reports the end of a rotation, after every witness of the end is written. A witness that was lost is written
-// again.
+// finish reports the end of a rotation in its status. It first writes the end to the control plane and to the record,
+// where it is missing. Each of the three proves the end, so the rotation does not run again if a tool resets the others.
 func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Rotation, s *scope.Scope, op *record.Operation) error {
 	if !op.NameTaken && s.Cluster.DeletionTimestamp.IsZero() {
 		if err := (progress.Writer{Client: r.Client}).End(ctx, s, op, op.Phase(), op.Record.Why); err != nil {

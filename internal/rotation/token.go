@@ -154,8 +154,9 @@ func (c Caller) replaceToken(ctx context.Context, s *scope.Scope, r *record.Rota
 	if !supervisor.HasStatus(err, http.StatusInternalServerError) || r.Attempt.Number < len(s.Machines) {
 		return err
 	}
-	// A server that has failed after writing its disk no longer knows the token of the datastore, and fails for ever.
-	// The way back teaches the server that token again. It comes last, because another server needs no way back.
+	// A server that has failed after writing the new token to its disk no longer knows the token of the datastore, and
+	// fails in every attempt. Setting the previous token first repairs that. This is the last resort, because an
+	// attempt on another server needs no repair.
 	if err := server.SetToken(ctx, from); err != nil {
 		return err
 	}

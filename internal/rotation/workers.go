@@ -37,7 +37,7 @@ type Workers struct {
 	// Recorder reports the Nodes that are left out.
 	Recorder events.EventRecorder
 
-	// workerLists contains a *roster for each cluster whose workers restart.
+	// workerLists contains a *workerList for each cluster whose workers restart.
 	workerLists sync.Map
 	// swept contains the rotation of each cluster that is known to have left no claim.
 	swept sync.Map
@@ -163,7 +163,7 @@ func (w *Workers) Problem(ctx context.Context, s *scope.Scope, what model.Rotati
 		"Wait for the Nodes, delete the Machine, or scale down", some(joining))
 }
 
-// frozenData returns why the bootstrap data of a pool would keep the former token, empty if the data would not.
+// frozenData returns why the bootstrap data of a pool would keep the previous token, empty if the data would not.
 func (w *Workers) frozenData(ctx context.Context, pool *clusterv1.MachinePool) string {
 	config, err := w.config(ctx, pool.Namespace, &pool.Spec.Template.Spec)
 	switch {

@@ -70,7 +70,8 @@ func (v *visit) isStale(ctx context.Context) (bool, error) {
 	return changed != "", err
 }
 
-// release removes the claim of a Machine without an attempt, if the rules allow that. stays is true if they do not.
+// release removes the claim of a Machine without an attempt, if the rules for workers allow that. stays is true
+// if the Machine still has a claim.
 func (w *Workers) release(ctx context.Context, cached *clusterv1.Machine, stale bool) (stays bool, err error) {
 	m, err := w.current(ctx, cached)
 	if err != nil || m == nil {

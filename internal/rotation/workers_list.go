@@ -91,7 +91,7 @@ func (w *Workers) visit(ctx context.Context, s *scope.Scope, r *record.Rotation)
 	return v, nil
 }
 
-// workerListOf returns the roster of a rotation, nil if there is none yet.
+// workerListOf returns the list of workers of a rotation, nil if there is none yet.
 func (w *Workers) workerListOf(s *scope.Scope, r *record.Rotation) *workerList {
 	stored, _ := w.workerLists.Load(s.ClusterKey())
 	if found, ok := stored.(*workerList); ok && found.mark == r.Mark() {
@@ -197,9 +197,9 @@ func (v *visit) next(ctx context.Context) (model.RotatingWorkers, error) {
 }
 
 // first returns the entry to restart, or else an entry with the cause of its wait. The entry is nil if none is left.
-func (ro *workerList) first(now time.Time) (first *entry, cause string) {
+func (l *workerList) first(now time.Time) (first *entry, cause string) {
 	var fit, unfit, waiting []*entry
-	for _, e := range ro.entries {
+	for _, e := range l.entries {
 		switch {
 		case e.exemption != "":
 		case e.unfit != "":
@@ -225,8 +225,8 @@ func (ro *workerList) first(now time.Time) (first *entry, cause string) {
 	}
 }
 
-func (ro *workerList) left() (n int) {
-	for _, e := range ro.entries {
+func (l *workerList) left() (n int) {
+	for _, e := range l.entries {
 		if e.exemption == "" {
 			n++
 		}
@@ -235,9 +235,9 @@ func (ro *workerList) left() (n int) {
 }
 
 // leftOut names the Nodes that do not restart, with the consequence. The text is empty if there is none.
-func (ro *workerList) leftOut(s *scope.Scope, what model.RotationSubject) string {
+func (l *workerList) leftOut(s *scope.Scope, what model.RotationSubject) string {
 	var nodes, copies []string
-	for _, e := range ro.entries {
+	for _, e := range l.entries {
 		if e.exemption == copiedID {
 			copies = append(copies, e.name)
 		}

@@ -169,7 +169,7 @@ func (n worker) exemption() string {
 	case n.copied:
 		return copiedID
 	case n.what == model.Token && n.machine == nil && n.pool == nil:
-		return "no Machine" // a stranger may have joined the Node with the former token
+		return "no Machine" // a stranger may have joined the Node with the previous token
 	default:
 		return ""
 	}
@@ -259,7 +259,7 @@ func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error)
 	return change, err
 }
 
-// token returns the token that workers get. Git or Vault may have written the former token to the cluster's Secret again.
+// token returns the token that workers get. Git or Vault may have written the previous token to the cluster's Secret again.
 func (v *visit) token(ctx context.Context) (string, error) {
 	if v.r.What == model.Token {
 		return keptToken(ctx, v.Changer.Live, v.s, v.r.ToToken)

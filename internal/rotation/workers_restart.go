@@ -82,7 +82,7 @@ func (w *Workers) Follow(ctx context.Context, s *scope.Scope, r *record.Rotation
 		return nil
 	case r.Step != model.RotationWorkers:
 		if r.What == model.Certificates && r.Step == model.RotationRestart && w.workerListOf(s, r) == nil {
-			_, _ = w.visit(ctx, s, r) // a later roster only contains more Nodes
+			_, _ = w.visit(ctx, s, r) // if the list fails, a later one only contains more Nodes
 		}
 		return nil
 	}
@@ -252,7 +252,7 @@ func (t *workerRestart) end(ctx context.Context, outcome record.WorkerRestart) e
 		}
 	}
 	err := t.record(outcome)
-	t.attempt = record.WorkerRestart{} // the outcome is only for the roster
+	t.attempt = record.WorkerRestart{} // only the next visit reads the outcome, for the list of workers
 	return err
 }
 

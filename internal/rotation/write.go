@@ -28,8 +28,8 @@ const (
 	resultTimeout = 10 * time.Second
 )
 
-// Writer writes the progress of the rotation in the slot of a scope. A write fails with a conflict if its object has
-// changed since the scope was loaded. The scope then contains what was written.
+// Writer writes the progress of the rotation that is the current operation of a scope. A write fails with a conflict if
+// its object has changed since the scope was loaded. After a successful write, the scope contains what was written.
 type Writer struct {
 	Caller  Caller
 	Workers *Workers
@@ -205,8 +205,9 @@ func inWorkers(op *record.Operation) bool {
 	return op.Rotating() != nil && op.Rotating().Step == model.RotationWorkers
 }
 
-// Follow does what a started rotation needs without a decision: it writes a lost annotation again, keeps a consent, and
-// continues the restart of a worker. Follow also closes the records of other rotations. The slot may contain anything.
+// Follow does what a started rotation needs without a decision: it writes a lost annotation again, records the
+// confirmation of an outage, and continues the restart of a worker. Follow also closes the records of other rotations.
+// The current operation may be of any kind, or nil.
 func (w Writer) Follow(ctx context.Context, s *scope.Scope) error {
 	if s.Paused() {
 		return nil
@@ -236,8 +237,9 @@ func (w Writer) followStarted(ctx context.Context, s *scope.Scope) error {
 	return w.Workers.Follow(ctx, s, &r, func() error { return w.save(ctx, s, r) })
 }
 
-// Refuse ends a rotation that has changed nothing. Only the record contains the cause, so the record is the first witness.
-// The controller of rotations writes the others, unless the rotation has started and may have no object.
+// Refuse ends a rotation that has changed nothing. It writes the record first, because only the record contains the cause.
+// The controller of rotations then writes the end to the control plane and the status. A started rotation may have no
+// RKE2Rotation any more, so for that one Refuse writes the control plane itself.
 func (w Writer) Refuse(ctx context.Context, s *scope.Scope, why string) error {
 	op := s.Operation
 	r, started := op.Rotating(), op.Phase() == record.Started
