@@ -28,7 +28,7 @@ const (
 	// listInterval is the interval between two looks at the bucket of a control plane.
 	listInterval = 10 * time.Minute
 	// mostListed is the maximum number of scheduled snapshots for which there are
-	// RKE2Snapshots. RKE2 never deletes the files of former servers.
+	// RKE2Snapshots. RKE2 never deletes the files of previous servers.
 	mostListed = 50
 	// mostExamined is the maximum number of files whose metadata one listing reads. Most
 	// files of a shared folder can belong to other clusters.

@@ -70,7 +70,7 @@ func TestTokenIsKeptFromTheStart(t *testing.T) {
 	f.Eventually(f.kept(token)).Should(Equal([]string{token, "prod"}), "without a snapshot, and with an unreachable bucket")
 	f.expectIndependent(token)
 
-	t.Log("a changed token is kept at once, beside the former one")
+	t.Log("a changed token is kept at once, beside the previous one")
 	f.s3.SetDown(false)
 	f.Eventually(f.recency).Should(HaveField("Status", metav1.ConditionTrue))
 	f.listed()

@@ -15,7 +15,7 @@ import (
 
 var errOtherCluster = errors.New("the file belongs to another cluster")
 
-// tokens are the current and the former tokens of a cluster, for one reconcile. They tell
+// tokens are the current and the previous tokens of a cluster, for one reconcile. They tell
 // its files from those of other clusters in the same folder.
 type tokens struct {
 	operation.Lifecycle

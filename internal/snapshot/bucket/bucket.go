@@ -68,8 +68,8 @@ type Settings struct {
 	// BucketLookup is how the name of the bucket is sent: "dns", "path" or "auto",
 	// which is the default.
 	BucketLookup string
-	// EndpointCA contains the certificate authorities of the endpoint in PEM
-	// format. If EndpointCA is empty, the authorities of the system are used.
+	// EndpointCA contains the CAs of the endpoint in PEM
+	// format. If EndpointCA is empty, the CAs of the system are used.
 	EndpointCA []byte
 	// AccessKey, SecretKey and SessionToken are the credentials. If AccessKey is
 	// empty, the credentials of the environment's cloud role are used.
@@ -138,7 +138,7 @@ func (s Settings) credentials() *credentials.Credentials {
 }
 
 // cloudRole has an HTTP client of its own. With the client of the bucket, the proxy
-// and the authorities of a user would also apply to the requests for the role's keys.
+// and the CAs of a user would also apply to the requests for the role's keys.
 func cloudRole() *credentials.IAM {
 	return &credentials.IAM{Client: &http.Client{Timeout: callTimeout}}
 }

@@ -85,7 +85,7 @@ func TestErrors(t *testing.T) {
 		"no object":          {func(*bucket.Settings) {}, false, bucket.ErrNotFound},
 		"no bucket":          {func(s *bucket.Settings) { s.Bucket = "other" }, false, bucket.ErrNoBucket},
 		"wrong credentials":  {func(s *bucket.Settings) { s.AccessKey = "other" }, false, bucket.ErrAccessDenied},
-		"unknown authority":  {func(s *bucket.Settings) { s.EndpointCA = nil }, false, bucket.ErrUnreachable},
+		"unknown CA":         {func(s *bucket.Settings) { s.EndpointCA = nil }, false, bucket.ErrUnreachable},
 		"no service":         {func(s *bucket.Settings) { s.Endpoint = "127.0.0.1:1" }, false, bucket.ErrUnreachable},
 		"service overloaded": {func(*bucket.Settings) {}, true, bucket.ErrUnreachable},
 	} {

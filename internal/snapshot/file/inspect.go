@@ -66,7 +66,7 @@ type Node struct {
 // Identity is the part of RKE2's bootstrap data that Drover knows, too. All of it
 // is secret.
 type Identity struct {
-	// CAs are the certificate authorities, as in the Secrets of the cluster.
+	// CAs are the CAs, as in the Secrets of the cluster.
 	CAs map[secrets.Purpose]secrets.CAPair
 	// ServiceAccountKey is the key that signs the tokens of service accounts, in PEM
 	// format.

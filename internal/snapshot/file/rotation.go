@@ -14,7 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// RKE2 replaces the token in three writes: RKE2 copies the bootstrap data to the key of the new token, deletes the former
+// RKE2 replaces the token in three writes: RKE2 copies the bootstrap data to the key of the new token, deletes the previous
 // key, and saves the new password in the data (k3s-io/k3s: pkg/cluster/storage.go). A snapshot can fall between them.
 
 // isCopy reports whether an entry with bootstrap data is the first of these writes. original are the data of an
@@ -24,7 +24,7 @@ func isCopy(entry *mvccpb.KeyValue, original []byte) bool {
 }
 
 // Prepare is the function Prepare for the snapshot of these Facts, and also completes the last of these writes. With the
-// former password in the data, RKE2 would not start after the restore: its own file of users would be newer.
+// previous password in the data, RKE2 would not start after the restore: its own file of users would be newer.
 func (f Facts) Prepare(ctx context.Context, token, in, out string) error {
 	files, password, err := unseal(f.Sealed, token, f.TokenHash)
 	if err != nil {
