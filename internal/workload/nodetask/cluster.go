@@ -57,7 +57,7 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 	secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID}}
 	err = secretwrite.Create(ctx, c, secret)
 	if apierrors.IsAlreadyExists(err) {
-		// The Secret of a former pod, which the garbage collector is about to delete.
+		// The Secret of a previous pod, which the garbage collector is about to delete.
 		if err = remove(ctx, c, &corev1.Secret{ObjectMeta: t.meta()}); err == nil {
 			err = secretwrite.Create(ctx, c, secret)
 		}
@@ -140,7 +140,7 @@ func remove(ctx context.Context, c client.Client, object client.Object) error {
 	return nil
 }
 
-// lacksSecret reports whether a pod waits for a Secret that does not exist or belongs to a former pod.
+// lacksSecret reports whether a pod waits for a Secret that does not exist or belongs to a previous pod.
 func lacksSecret(ctx context.Context, c client.Client, t Task, pod *corev1.Pod) (bool, error) {
 	if !hasSecret(pod) || resultOf(t.Verb, pod).State != Pending {
 		return false, nil

@@ -14,8 +14,9 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// An archive with a token travels in no object. A Secret would stay in etcd's history and free pages, and so in snapshots
-// that the former token opens. The pod waits instead, and Send writes the archive to the pod's directory in memory.
+// An archive with a token is stored in no Kubernetes object. A Secret would stay in etcd's history and free pages, and
+// so in snapshots that the previous token opens. The pod waits instead, and Send writes the archive to the pod's
+// directory in memory.
 const (
 	inputFile = "/etc/drover-input"
 	// inputDone exists when inputFile is complete.
@@ -32,7 +33,7 @@ type Cluster interface {
 	Exec(ctx context.Context, namespace, pod, container string, command []string, input io.Reader) (string, error)
 }
 
-// needsInput reports whether the archive of a task travels through Send.
+// needsInput reports whether the pod of a task waits for Send to write its archive.
 func (t Task) needsInput() bool { return t.Verb == Prepare && t.Change.Rotation.Token != "" }
 
 // awaitInput returns commands that end the pod unless the input comes within five minutes. enter precedes a binary of the host.
@@ -41,7 +42,9 @@ func awaitInput(enter string) string {
 		`n=$((n + 1)); ` + enter + `sleep 0.5; done; `
 }
 
-// Send gives a Prepare in the state AwaitsInput its change. The error is a Refused if the pod has not confirmed the input.
+// Send writes the archive of a task, which contains a token, into the task's pod with exec. Call Send when Look returns
+// the state AwaitsInput, which only the pod of a Prepare can have. Send then labels the pod, so that Look no longer
+// returns that state. The error is a Refused if the exec fails, or the pod does not confirm the input.
 func Send(ctx context.Context, cluster Cluster, t Task) error {
 	data, err := archive(t)
 	if err != nil {

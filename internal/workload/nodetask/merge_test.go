@@ -71,7 +71,7 @@ func TestMergeChangesOnlyItsKey(t *testing.T) {
 		"removed":           {"\"k\": old\na: 1\n", scalar("old", ""), "a: 1\n"},
 		"removed and gone":  {"a: 1\n", scalar("old", ""), "a: 1\n"},
 		"number":            {"k: 5\n", hostchange.Setting{Key: "k", Plain: true, Old: []string{"5"}, New: []string{"7"}}, "k: 7\n"},
-		"unknown former":    {"k: x\n", hostchange.Setting{Key: "k", Old: []string{hostchange.Unknown}, New: []string{"y"}}, "k: \"y\"\n"},
+		"unknown previous":  {"k: x\n", hostchange.Setting{Key: "k", Old: []string{hostchange.Unknown}, New: []string{"y"}}, "k: \"y\"\n"},
 		"no last line end":  {"k: old\na: 1", scalar("old", "new"), "k: \"new\"\na: 1"},
 		"appended to that":  {"a: 1", scalar("", "new"), "a: 1\nk: \"new\"\n"},
 		"CRLF":              {"k: old\r\na: 1\r\n", scalar("old", "new"), "k: \"new\"\na: 1\r\n"},

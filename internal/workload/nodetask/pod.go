@@ -41,8 +41,8 @@ func (t Task) meta() metav1.ObjectMeta {
 	}
 }
 
-// isInline reports whether the archive of a task travels in the pod. A restart for encryption keys contains nothing
-// secret, and must work while Secrets can't be written or read.
+// isInline reports whether the spec of a task's pod contains the archive. A restart for encryption keys contains
+// nothing secret, and must work while Secrets can't be written or read.
 func (t Task) isInline() bool {
 	c := t.Change
 	mayContainSecret := c.Rotation.Token != "" || len(c.Settings)+len(c.Files)+len(c.Source.Environment) > 0 || c.Source.ArtifactURL != ""

@@ -53,7 +53,7 @@ const (
 	Blocked State = "Blocked"
 	// Canceled means that the Switch has changed nothing and never will.
 	Canceled State = "Canceled"
-	// Reverted means that the host has restored the former state.
+	// Reverted means that the host has restored the previous state.
 	Reverted State = "Reverted"
 	// Failed means that the host has the new state, and RKE2 was not healthy in time.
 	Failed State = "Failed"

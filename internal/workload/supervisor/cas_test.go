@@ -48,13 +48,13 @@ func TestEtcdCAs(t *testing.T) {
 func TestEtcdCAsFails(t *testing.T) {
 	good, other := newCA(t), newCA(t)
 	for name, c := range map[string]struct{ answer, token, want string }{
-		"another token":         {bootstrap(good, good), "s3cret", "401"},
-		"something else":        {"<html>s3cret", "pw", "invalid bootstrap data"},
-		"no base64":             {`{"ETCDServerCAKey":{"Content":"s3cret!"}}`, "pw", "invalid bootstrap data"},
-		"another datastore":     {`{"ClientCA":{"Content":"YQ=="}}`, "pw", "are not a certificate and its private key"},
-		"a key of another":      {bootstrap(good, secrets.CAPair{Cert: good.Cert, Key: other.Key}), "pw", "for etcd's members"},
-		"no authority of peers": {bootstrap(good, secrets.CAPair{}), "pw", "for etcd's members"},
-		"no key":                {bootstrap(secrets.CAPair{Cert: good.Cert}, good), "pw", "for etcd's clients"},
+		"another token":     {bootstrap(good, good), "s3cret", "401"},
+		"something else":    {"<html>s3cret", "pw", "invalid bootstrap data"},
+		"no base64":         {`{"ETCDServerCAKey":{"Content":"s3cret!"}}`, "pw", "invalid bootstrap data"},
+		"another datastore": {`{"ClientCA":{"Content":"YQ=="}}`, "pw", "are not a certificate and its private key"},
+		"a key of another":  {bootstrap(good, secrets.CAPair{Cert: good.Cert, Key: other.Key}), "pw", "for etcd's members"},
+		"no CA of peers":    {bootstrap(good, secrets.CAPair{}), "pw", "for etcd's members"},
+		"no key":            {bootstrap(secrets.CAPair{Cert: good.Cert}, good), "pw", "for etcd's clients"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			url, ca := start(t, c.answer)

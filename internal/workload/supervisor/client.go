@@ -20,7 +20,7 @@ import (
 )
 
 // serverName is in the certificate of every supervisor (k3s: pkg/cluster/https.go). The certificates of kubelets have the
-// same authority, and contain "localhost".
+// same CA, and contain "localhost".
 const serverName = "kubernetes.default.svc"
 
 // Route opens a connection to the supervisor of one server.

@@ -32,7 +32,7 @@ func URL(host string) string {
 }
 
 // Ping checks whether the supervisor at a URL responds. The request needs no
-// credentials. The server's certificate must be signed by the authority, which
+// credentials. The server's certificate must be signed by the CA, which
 // is in PEM format.
 func Ping(ctx context.Context, url string, ca []byte) error {
 	_, err := get(ctx, url+"/ping", ca, "")
@@ -72,8 +72,8 @@ func Members(ctx context.Context, url string, ca []byte, token string) ([]etcd.M
 	return out, nil
 }
 
-// EtcdCAs requests the certificate authorities of etcd from the
-// supervisor at a URL: the authority for clients and servers, and the authority
+// EtcdCAs requests the CAs of etcd from the
+// supervisor at a URL: the CA for clients and servers, and the CA
 // for peers. The results are secret, and no error contains any part of them.
 //
 // RKE2 returns these files to every server that joins, with the names of k3s's

@@ -72,7 +72,7 @@ func TestPing(t *testing.T) {
 		t.Error(err)
 	}
 	if err := supervisor.Ping(t.Context(), url, []byte("none")); err == nil {
-		t.Error("no authority")
+		t.Error("no CA")
 	}
 	stranger, _ := start(t, "")
 	_, other := start(t, "")
