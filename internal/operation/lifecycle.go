@@ -6,6 +6,7 @@ package operation
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"time"
@@ -31,6 +32,20 @@ type Target struct {
 	Cluster *clusterv1.Cluster
 	// ControlPlane is nil until both objects exist.
 	ControlPlane *controlplanev1.RKE2ControlPlane
+}
+
+// Scope loads the scope of the Target's control plane, with the readers of scope.Load. The result is nil until the
+// control plane exists, and the Target's Cluster owns it.
+func (t Target) Scope(ctx context.Context, c, cached client.Reader) (*scope.Scope, error) {
+	if t.ControlPlane == nil {
+		return nil, nil //nolint:nilnil // there is no control plane yet
+	}
+	s, err := scope.Load(ctx, c, cached, t.ControlPlane)
+	hasOtherOwner := err == nil && s.Cluster.Name != t.Cluster.Name
+	if errors.Is(err, scope.ErrNoCluster) || hasOtherOwner {
+		return nil, nil //nolint:nilnil // the Cluster does not own the control plane yet
+	}
+	return s, err
 }
 
 // Object is an object with conditions.

@@ -143,12 +143,8 @@ func (r *Reconciler) load(ctx context.Context, t operation.Target) (*scope.Scope
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(t.ControlPlane), cp); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	s, err := scope.Load(ctx, r.Live, r.Client, cp)
-	hasOtherOwner := err == nil && s.Cluster.Name != t.Cluster.Name
-	if errors.Is(err, scope.ErrNoCluster) || hasOtherOwner {
-		return nil, nil //nolint:nilnil // the Cluster does not own the control plane yet
-	}
-	return s, err
+	t.ControlPlane = cp
+	return t.Scope(ctx, r.Live, r.Client)
 }
 
 // verify verifies the data and writes the record, on which the planner depends. A failure is

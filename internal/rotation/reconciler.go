@@ -5,7 +5,6 @@ package rotation
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -58,7 +57,7 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 		return nil
 	}
 	q := record.RequestOf(object)
-	s, err := r.load(ctx, t)
+	s, err := t.Scope(ctx, r.Client, r.Client)
 	switch {
 	case err != nil:
 		return err
@@ -76,19 +75,6 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 	default:
 		return r.report(ctx, object, current(s, op))
 	}
-}
-
-// load returns nil until the Cluster owns its control plane.
-func (r *Reconciler) load(ctx context.Context, t operation.Target) (*scope.Scope, error) {
-	if t.ControlPlane == nil {
-		return nil, nil //nolint:nilnil // there is no control plane yet
-	}
-	s, err := scope.Load(ctx, r.Client, r.Client, t.ControlPlane)
-	hasOtherOwner := err == nil && s.Cluster.Name != t.Cluster.Name
-	if errors.Is(err, scope.ErrNoCluster) || hasOtherOwner {
-		return nil, nil //nolint:nilnil // the Cluster does not own the control plane yet
-	}
-	return s, err
 }
 
 // finish reports the end of a rotation in its status. It first writes the end to the control plane and to the record,
