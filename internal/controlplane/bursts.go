@@ -66,16 +66,24 @@ func isProgressReport(before, after *clusterv1.Machine) bool {
 // enqueueOwner triggers a reconcile of a Machine's control plane after a delay, unless an observation has included this
 // version of the Machine by then. Drover observes after each of its own writes, for example.
 func (r *Reconciler) enqueueOwner(machine client.Object, delay time.Duration, q queue) {
-	owner := metav1.GetControllerOfNoCopy(machine)
-	if owner == nil || owner.Kind != scope.ControlPlaneKind.Kind {
+	key, controlled := controlPlaneOf(machine)
+	if !controlled {
 		return
 	}
-	key := client.ObjectKey{Namespace: machine.GetNamespace(), Name: owner.Name}
 	time.AfterFunc(delay, func() {
 		if !r.isObserved(key, machine) {
 			q.Add(reconcile.Request{NamespacedName: key})
 		}
 	})
+}
+
+// controlPlaneOf returns the control plane that controls a Machine, and false if there is none.
+func controlPlaneOf(machine client.Object) (client.ObjectKey, bool) {
+	owner := metav1.GetControllerOfNoCopy(machine)
+	if owner == nil || owner.Kind != scope.ControlPlaneKind.Kind {
+		return client.ObjectKey{}, false
+	}
+	return client.ObjectKey{Namespace: machine.GetNamespace(), Name: owner.Name}, true
 }
 
 // isObserved reports whether the last observation of a control plane has included a version of a Machine, or a later one.

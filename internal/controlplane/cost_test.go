@@ -21,6 +21,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/act"
 	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/test/clustertest"
@@ -179,6 +180,20 @@ func TestAnObservedChangeTriggersNoReconcile(t *testing.T) {
 	g.Expect(created(gone)).To(Equal(never), "the deletion has an event of its own")
 }
 
+// The watch of the control plane's own Machines reports their deletion, and a second event would cause a second observation.
+func TestTheEndOfAMachineIsReportedOnce(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	isReported := func(m *clusterv1.Machine) bool {
+		return (&Reconciler{Client: w.Management}).otherMachineIsGone().Delete(event.DeleteEvent{Object: m})
+	}
+	m := w.AddServer(0)
+	g.Expect(isReported(m)).To(BeFalse())
+	m.OwnerReferences[0].Name = "previous"
+	g.Expect(isReported(m)).To(BeTrue(), "a server of another control plane")
+	m.OwnerReferences = nil
+	g.Expect(isReported(m)).To(BeTrue(), "a worker")
+}
+
 func TestAShortDeletionIsReportedOnce(t *testing.T) {
 	g := NewWithT(t)
 	w := clustertest.New(t, 0)
@@ -208,4 +223,21 @@ func TestAShortDeletionIsReportedOnce(t *testing.T) {
 	g.Expect(publish(2, left)).To(BeZero())
 	g.Expect(w.Scope().ControlPlane.Status.Replicas).To(Equal(ptr.To[int32](2)))
 	g.Expect(applied).To(Equal(1), "a deletion that lasts is reported completely")
+}
+
+// The record of a deletion must not reach a later Machine with the same name.
+func TestAPatchOfTheSameObjectFailsForAnother(t *testing.T) {
+	w := newWorld(t)
+	read := userSecret(w.namespace, "reused")
+	w.create(read)
+	labeled := func(value string) error {
+		updated := read.DeepCopy()
+		updated.Labels = map[string]string{"by": value}
+		return api.Patch(t.Context(), updated, optimistic.SameObject(read))
+	}
+	w.g.Expect(labeled("first")).To(Succeed())
+	w.g.Expect(labeled("second")).To(Succeed(), "a newer version is no conflict")
+	w.g.Expect(api.Delete(t.Context(), read)).To(Succeed())
+	w.create(userSecret(w.namespace, "reused"))
+	w.g.Expect(labeled("third")).To(MatchError(apierrors.IsConflict, "a conflict"))
 }

@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"context"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/observe"
@@ -87,15 +89,21 @@ func noCreations() predicate.Predicate {
 	return predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}
 }
 
-// onlyDeletions accepts only deletions. The deletion of a control plane waits
-// for the deletion of the cluster's workers. New servers wait while
-// control-plane Machines exist that the control plane does not control.
-func onlyDeletions() predicate.Predicate {
+// otherMachineIsGone accepts the deletion of a Machine that the control plane of its cluster does not control. The deletion
+// of a control plane waits for the cluster's workers, and new servers wait for the servers of another controller.
+func (r *Reconciler) otherMachineIsGone() predicate.Predicate {
 	return predicate.Funcs{
+		DeleteFunc:  func(e event.DeleteEvent) bool { return !r.isOwnMachine(e.Object) },
 		CreateFunc:  func(event.CreateEvent) bool { return false },
 		UpdateFunc:  func(event.UpdateEvent) bool { return false },
 		GenericFunc: func(event.GenericEvent) bool { return false },
 	}
+}
+
+// isOwnMachine reports whether the control plane of a Machine's cluster is the controller of the Machine.
+func (r *Reconciler) isOwnMachine(machine client.Object) bool {
+	owner, controlled := controlPlaneOf(machine)
+	return controlled && slices.Contains(r.ofLabel(context.Background(), machine), reconcile.Request{NamespacedName: owner})
 }
 
 func clusterChanged() predicate.Predicate {

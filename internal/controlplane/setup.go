@@ -149,7 +149,7 @@ func (r *Reconciler) watching(mgr ctrl.Manager, name string, machine predicate.P
 		WithOptions(options).
 		For(&controlplanev1.RKE2ControlPlane{}, builder.WithPredicates(controlPlaneChanged())).
 		Owns(&clusterv1.Machine{}, builder.WithPredicates(machine)).
-		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(onlyDeletions())).
+		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(r.otherMachineIsGone())).
 		Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.clusterToControlPlane), builder.WithPredicates(clusterChanged())).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(secretOfCluster()))
 }

@@ -123,7 +123,8 @@ func (u *Upkeep) deletions(ctx context.Context, s *scope.Scope) error {
 		}
 		updated := m.DeepCopy()
 		desired.RecordDeletion(updated)
-		if err := u.Client.Patch(ctx, updated, optimistic.From(m)); client.IgnoreNotFound(err) != nil {
+		// The Machine controller writes at this very moment, and no write undoes a deletion.
+		if err := u.Client.Patch(ctx, updated, optimistic.SameObject(m)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("failed to annotate: %w", err)
 		}
 		return nil

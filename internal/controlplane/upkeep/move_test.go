@@ -18,9 +18,14 @@ func TestDeletionIsRecordedOnce(t *testing.T) {
 	w.AddServer(0)
 	g.Expect(w.Management.Delete(t.Context(), w.AddServer(1))).To(Succeed())
 	u := &Upkeep{Client: w.Management, Live: w.Management}
-	g.Expect(u.deletions(t.Context(), w.Scope())).To(Succeed())
+	s := w.Scope()
+	meanwhile := s.Machines["m1"].DeepCopy()
+	meanwhile.Labels["by"] = "another-controller"
+	g.Expect(w.Management.Update(t.Context(), meanwhile)).To(Succeed())
+	g.Expect(u.deletions(t.Context(), s)).To(Succeed())
 	stays, leaves := w.Scope().Machines["m0"], w.Scope().Machines["m1"]
 	g.Expect(stays.Annotations).NotTo(HaveKey(controlplanev1.DeletedAtAnnotation))
+	g.Expect(leaves.Labels).To(HaveKey("by"))
 	g.Expect(leaves.Annotations).To(HaveKeyWithValue(controlplanev1.DeletedAtAnnotation, leaves.DeletionTimestamp.UTC().Format(time.RFC3339)))
 
 	w.Calls = func(verb string, obj client.Object) error {

@@ -8,3 +8,12 @@ import "sigs.k8s.io/controller-runtime/pkg/client"
 func From(read client.Object) client.Patch {
 	return client.MergeFromWithOptions(read, client.MergeFromWithOptimisticLock{})
 }
+
+// SameObject returns the merge patch from an object as it was read, for a value that no other writer changes. The patch
+// fails only if another object has taken the name since that read.
+func SameObject(read client.Object) client.Patch {
+	// The API server treats a UID in a patch as a precondition.
+	withoutUID := read.DeepCopyObject().(client.Object)
+	withoutUID.SetUID("")
+	return client.MergeFrom(withoutUID)
+}
