@@ -19,7 +19,7 @@ progress.
 Checks:
 If the cluster is paused or unhealthy, or has another operation, the command reports that and
 creates nothing. If you may read the Secrets of the Cluster, the command also checks the release,
-the token and the keys. The command deletes its RKE2Rotation again if the manager finds an obstacle
+the token and the keys. The command deletes its RKE2Rotation again if the manager finds a problem
 in the step Pending, or if no manager responds for two minutes.
 
 The hosts are checked later, in the step Prepare. If a host is blocked, the rotation waits, and so

@@ -22,7 +22,7 @@ var checkMeanings = map[Name]string{
 	Certificates: "Blocked if a certificate of a server or a CA expires within a day from now, or from the next maintenance window. " +
 		"Warns within 30 days.",
 	Rollout: "Blocked if a server is unhealthy, a health check fails, a canary has stopped the cluster, the cluster needs you, or the plan stops, as for a hold. " +
-		"Warns if a rollout already waits for its turn, about mistyped or misplaced annotations, and with waves about a missing order.",
+		"Warns if a rollout already waits for a window or a rollout slot, about mistyped or misplaced annotations, and with waves about a missing order.",
 }
 
 // Terms returns all checks with what each finds, in the order of the output.

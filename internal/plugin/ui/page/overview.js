@@ -30,10 +30,10 @@ export function onFilter(change) {
  * @param {string[]} words
  */
 function matches(c, words) {
-  const place = c.hasPlace ? "has a slot" : "";
+  const slot = c.hasPlace ? "has a slot" : "";
   const wave = c.wave === undefined ? "" : `wave:${c.wave}`;
   const versions = (c.versions ?? []).map((v) => v.version);
-  const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, place, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();
+  const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, slot, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();
   return words.every((word) => word === wave || text.includes(word));
 }
 

@@ -42,7 +42,7 @@ function makeCurrent(link) {
 function cells(key, c) {
   const message = summary.messages(c).join("; ");
   const name = el("a", { href: `#/${key}`, tabindex: "-1" }, c.name);
-  const place = c.hasPlace && el("span", { class: "tag", title: "The rollout has one of the rollout slots" }, "has a slot");
+  const slot = c.hasPlace && el("span", { class: "tag", title: "The rollout has one of the rollout slots" }, "has a slot");
   const wave = c.wave !== undefined && el("span", { class: "tag", title: "Later waves wait for earlier waves" }, `wave ${c.wave}`);
   return [
     el("td", { title: `${c.namespace}/${c.name}` }, name, " ", el("span", "muted", c.namespace)),
@@ -50,7 +50,7 @@ function cells(key, c) {
     el("td", {}, summary.version(c)),
     el("td", {}, summary.upToDate(c)),
     el("td", {}, summary.tolerance(c)),
-    el("td", { title: message }, wave, place, message),
+    el("td", { title: message }, wave, slot, message),
     el("td", {}, age(c.since)),
     el("td", {}, summary.snapshot(c)),
     el("td", {}, summary.certificates(c)),
