@@ -65,7 +65,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
 		DryRuns: mgr.GetClient(), DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader(), o.bootstrapData()).Restore,
 	}
-	if observing.ManagementCA, err = cas(mgr.GetConfig()); err != nil {
+	if observing.ManagementCA, err = caBundle(mgr.GetConfig()); err != nil {
 		return err
 	}
 	kinds, err := addOperations(mgr, o, observing)
@@ -124,8 +124,8 @@ func (o Options) queue(cache client.Reader, observing *observe.Options) *rollout
 	return q
 }
 
-// cas returns the CAs of an API server in PEM format.
-func cas(config *rest.Config) ([]byte, error) {
+// caBundle returns the CAs of an API server in PEM format.
+func caBundle(config *rest.Config) ([]byte, error) {
 	only := &rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: config.CAData, CAFile: config.CAFile}}
 	if err := rest.LoadTLSFiles(only); err != nil {
 		return nil, fmt.Errorf("failed to read the CA of the management cluster: %w", err)

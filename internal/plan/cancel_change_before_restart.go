@@ -71,6 +71,6 @@ func (v *view) restartGivesWay(r restart) bool {
 	}
 	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
 		lasts := (m.Node.Known && v.IsNotReady(m)) || m.UnhealthyFor >= model.FailureAfter
-		return lasts && !v.IsHealthy(m) && !v.needsNoRepair(m)
+		return lasts && !v.IsHealthy(m) && !v.isRepairedByChange(m)
 	})
 }

@@ -66,7 +66,7 @@ func (v *view) nextToDelete() *model.Machine {
 
 func (v *view) deletionRank(m *model.Machine) int {
 	switch {
-	case v.needsNoRepair(m):
+	case v.isRepairedByChange(m):
 		return v.cost(m) - 4 // below all other ranks
 	case m.DeletionPriority && !m.UpToDate():
 		return 0

@@ -142,7 +142,7 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 // fits within the replicas and the surge, or gets its host.
 func (v *view) makeRoom(m *model.Machine, held string) (model.Decision, bool) {
 	next := v.nextToDelete()
-	if next == nil || !v.needsNoRepair(next) {
+	if next == nil || !v.isRepairedByChange(next) {
 		return pass()
 	}
 	if waits := v.replacementHeld(); len(waits) > 0 {

@@ -26,10 +26,10 @@ func (v *view) replaceOutdated() (model.Decision, bool) {
 		return wait(w)
 	}
 	m := v.nextToDelete()
-	if w, refused := v.registrationRefused(); refused && (!m.Superseded || !v.needsNoRepair(m)) {
+	if w, refused := v.registrationRefused(); refused && (!m.Superseded || !v.isRepairedByChange(m)) {
 		return wait(w)
 	}
-	if v.ControlPlane.MaxSurge > 0 && (v.acceptsJoin() || !v.needsNoRepair(m)) {
+	if v.ControlPlane.MaxSurge > 0 && (v.acceptsJoin() || !v.isRepairedByChange(m)) {
 		return v.create(model.Surge)
 	}
 	if data := v.Cluster.BootstrapData; !data.Known {

@@ -34,7 +34,7 @@ var requireHealthyControlPlane = Rule{
 			if !changes && !v.HasLeft(m) {
 				continue
 			}
-			if w, unhealthy := v.unhealthyWait(m); unhealthy && !v.needsNoRepair(m) {
+			if w, unhealthy := v.unhealthyWait(m); unhealthy && !v.isRepairedByChange(m) {
 				return wait(w)
 			}
 		}

@@ -49,7 +49,7 @@ func (v *view) isStuck(m *model.Machine) bool {
 		return false
 	}
 	runsNoTasks := !servesAPI(m) || (m.Superseded && preparesTooLong(m))
-	return runsNoTasks && v.needsNoRepair(m)
+	return runsNoTasks && v.isRepairedByChange(m)
 }
 
 // hasNoSpareHost reports whether the spec allows only one server, also during a rollout.
@@ -85,9 +85,9 @@ func (v *view) toChange() []*model.Machine {
 	if v.ControlPlane.InPlace == model.InPlaceNever {
 		return nil
 	}
-	unhealthyFirst := slices.ContainsFunc(v.staying, v.needsNoRepair)
+	unhealthyFirst := slices.ContainsFunc(v.staying, v.isRepairedByChange)
 	return slices.DeleteFunc(v.outdated(), func(m *model.Machine) bool {
-		return !v.changesInPlace(m) || (unhealthyFirst && !v.needsNoRepair(m))
+		return !v.changesInPlace(m) || (unhealthyFirst && !v.isRepairedByChange(m))
 	})
 }
 
@@ -98,7 +98,7 @@ func (v *view) compareRestarts(a, b *model.Machine) int {
 		switch member, _ := v.MemberOf(m.Name); {
 		case m.Restarting():
 			return 0
-		case v.needsNoRepair(m):
+		case v.isRepairedByChange(m):
 			return v.cost(m) + 1
 		case !member.Leader:
 			return 5

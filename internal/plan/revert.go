@@ -84,11 +84,11 @@ func (v *view) deleteJoiner(m *model.Machine) (model.Decision, bool) {
 	return do(model.DeleteMachine{Machine: m.Name, Why: "the server has not joined and differs from the spec: " + strings.Join(m.Outdated, ", ")})
 }
 
-// needsNoRepair reports whether an unhealthy server is the next to leave or to restart instead of
+// isRepairedByChange reports whether an unhealthy server is the next to leave or to restart instead of
 // blocking a change. The server must report its problem: for silence, see
 // Observation.HasFailed. The problem must last, unless the server is the next anyway and
 // its member shows that the host runs.
-func (v *view) needsNoRepair(m *model.Machine) bool {
+func (v *view) isRepairedByChange(m *model.Machine) bool {
 	if m.MayBeDownForRestart() {
 		return false
 	}

@@ -38,7 +38,7 @@ func (v *view) needsWindowOrSlot() bool {
 }
 
 // repairsByChange reports whether an outdated server is unhealthy, and is the next to restart or to leave.
-func (v *view) repairsByChange() bool { return slices.ContainsFunc(v.outdated(), v.needsNoRepair) }
+func (v *view) repairsByChange() bool { return slices.ContainsFunc(v.outdated(), v.isRepairedByChange) }
 
 // isNextServerReady reports whether the later rules would restart or replace a server. It does not consider the window,
 // the slot and the snapshot before the rollout.

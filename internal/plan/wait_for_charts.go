@@ -34,7 +34,7 @@ var waitForCharts = Rule{
 			return pass()
 		}
 		candidates := v.toChange()
-		if len(candidates) == 0 || !v.restartOf(candidates[0]).followsSchedule || slices.ContainsFunc(candidates, v.needsNoRepair) {
+		if len(candidates) == 0 || !v.restartOf(candidates[0]).followsSchedule || slices.ContainsFunc(candidates, v.isRepairedByChange) {
 			return pass()
 		}
 		w := model.Wait{

@@ -45,7 +45,7 @@ func (v *view) missesWindow(m *model.Machine) bool {
 	if r := v.restartOf(m); r.cause == forRotation {
 		return v.Rotation.FollowsWindows && !r.urgent
 	}
-	return !v.needsNoRepair(m)
+	return !v.isRepairedByChange(m)
 }
 
 // rotationAwaitsWindow reports whether the next step of an active rotation needs an open window.

@@ -155,19 +155,19 @@ func TestRestartNeedsTheKeptToken(t *testing.T) {
 	expectBlocked := func() {
 		t.Helper()
 		w.g.Expect(w.prepare()).To(Succeed())
-		w.g.Expect(w.record()).To(And(HaveField("State", model.ChangeBlocked), HaveField("Message", ContainSubstring(secrets.PreviousToken(w.rotation.ToToken)))))
+		w.g.Expect(w.record()).To(And(HaveField("State", model.ChangeBlocked), HaveField("Message", ContainSubstring(secrets.KeptToken(w.rotation.ToToken)))))
 		w.g.Expect(w.tasks()).To(BeEmpty())
 	}
 	expectBlocked()
-	w.AddSecret(secrets.PreviousToken(w.rotation.ToToken), map[string][]byte{"value": []byte("edited")})
+	w.AddSecret(secrets.KeptToken(w.rotation.ToToken), map[string][]byte{"value": []byte("edited")})
 	expectBlocked()
 }
 
 func TestTokenThatCannotBeSentBlocksThePreparation(t *testing.T) {
 	for cause, spoil := range map[string]func(*world){
 		"a policy": func(w *world) { w.execs.Refuse("a policy") },
-		secrets.PreviousToken(secrets.TokenHash(newToken)): func(w *world) {
-			kept := metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: secrets.PreviousToken(w.rotation.ToToken)}
+		secrets.KeptToken(secrets.TokenHash(newToken)): func(w *world) {
+			kept := metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: secrets.KeptToken(w.rotation.ToToken)}
 			w.g.Expect(w.Management.Delete(t.Context(), &corev1.Secret{ObjectMeta: kept})).To(Succeed())
 		},
 	} {

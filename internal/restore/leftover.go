@@ -27,7 +27,8 @@ func mayPredateCluster(s *scope.Scope, name string, nodes []file.Node) bool {
 	switch {
 	case !s.InitializedOnRecord(), len(s.Machines) == 0 && desired.HasCopiedPrefix(cp):
 		return true
-	case desired.SnapshotPrefix(cp) == "": // adopted, or older than prefixes, so never created again by this release
+	case desired.SnapshotPrefix(cp) == "":
+		// Every Cluster that this release creates has a prefix. This one is older, or adopted, so it was not created again.
 		return desired.IsForeignFile(cp, name)
 	default:
 		hasMachine := slices.ContainsFunc(nodes, func(n file.Node) bool { return s.Machines[n.Machine] != nil })

@@ -176,7 +176,7 @@ func TestTokenThatCannotBeKeptStays(t *testing.T) {
 	replaced, err := secrets.LookupToken(t.Context(), f.Management, s.ClusterKey())
 	f.Expect(err).NotTo(HaveOccurred())
 	f.Calls = func(_ string, object client.Object) error {
-		if object.GetName() == secrets.PreviousToken(secrets.TokenHash(replaced)) {
+		if object.GetName() == secrets.KeptToken(secrets.TokenHash(replaced)) {
 			return apierrors.NewForbidden(corev1.Resource("secrets"), object.GetName(), errors.New("exceeded quota"))
 		}
 		return nil

@@ -145,7 +145,7 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 		token, owner, err = secrets.LookupKeptToken(ctx, v.Live, s.Cluster.Namespace, facts.TokenHash)
 		if secrets.IsNotFound(err) {
 			return fmt.Errorf("%w: the snapshot needs the token whose hash is %s, and the token of the cluster has the hash %s; create Secret %s with that token in the key %s",
-				file.ErrWrongToken, facts.TokenHash, cmp.Or(own, "none"), secrets.PreviousToken(facts.TokenHash), secrets.ValueKey)
+				file.ErrWrongToken, facts.TokenHash, cmp.Or(own, "none"), secrets.KeptToken(facts.TokenHash), secrets.ValueKey)
 		}
 		if err != nil {
 			return err

@@ -194,7 +194,7 @@ func TestCopyTheTokenFromAServer(t *testing.T) {
 func TestWriteAKeptTokenAgain(t *testing.T) {
 	w := newCallWorld(t, 1, aescbc)
 	w.begin(model.Token)
-	token, name := w.kept(w.r.ToToken), secrets.PreviousToken(w.r.ToToken)
+	token, name := w.kept(w.r.ToToken), secrets.KeptToken(w.r.ToToken)
 	w.editSecret(name, func(s *corev1.Secret) { s.Data[secrets.ValueKey] = []byte("typo") })
 	w.call("a")
 	w.Expect(w.state()).To(ContainSubstring("write the previous value to the Secret again"))

@@ -128,7 +128,7 @@ func (c Caller) keepTokens(ctx context.Context, s *scope.Scope, r *record.Rotati
 func keptToken(ctx context.Context, r client.Reader, s *scope.Scope, hash string) (string, error) {
 	token, _, err := secrets.LookupKeptToken(ctx, r, s.Cluster.Namespace, hash)
 	if err == nil && secrets.TokenHash(token) != hash {
-		key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: secrets.PreviousToken(hash)}
+		key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: secrets.KeptToken(hash)}
 		return "", &secrets.ContentError{Secret: key, Problem: "the token has changed; write the previous value to the Secret again"}
 	}
 	return token, err

@@ -125,7 +125,7 @@ func TestSecretOfTheTokenKeepsItsForm(t *testing.T) {
 func TestChangedKeptTokenIsNotSent(t *testing.T) {
 	w := newCallWorld(t, 1, aescbc)
 	w.begin(model.Token)
-	w.editSecret(secrets.PreviousToken(w.r.ToToken), func(s *corev1.Secret) { s.Data[secrets.ValueKey] = []byte("typo") })
+	w.editSecret(secrets.KeptToken(w.r.ToToken), func(s *corev1.Secret) { s.Data[secrets.ValueKey] = []byte("typo") })
 	w.call("a")
 	w.Expect(w.state()).To(ContainSubstring("has changed"))
 	w.Expect(w.stored().password).To(Equal(firstToken))

@@ -35,8 +35,8 @@ type worker struct {
 	node    *corev1.Node
 	machine *clusterv1.Machine
 	pool    *clusterv1.MachinePool
-	// group is the paused MachineDeployment or MachinePool, empty for none.
-	group string
+	// pausedGroup is the paused MachineDeployment or MachinePool, empty for none.
+	pausedGroup string
 	// copied is true if the provider ID may be that of another Node. The worker then has no Machine and no pool.
 	copied bool
 }
@@ -115,7 +115,7 @@ func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (
 		if listsProviderID || poolNames(pool, name) {
 			n.pool = pool
 			if annotations.HasPaused(pool) {
-				n.group = "MachinePool " + pool.Name
+				n.pausedGroup = "MachinePool " + pool.Name
 			}
 		}
 	}
@@ -132,7 +132,7 @@ func (o *owners) findPausedDeployment(ctx context.Context, n *worker) error {
 		return fmt.Errorf("failed to read MachineDeployment %s: %w", key, err)
 	}
 	if annotations.HasPaused(md) || ptr.Deref(md.Spec.Paused, false) {
-		n.group = "MachineDeployment " + md.Name
+		n.pausedGroup = "MachineDeployment " + md.Name
 	}
 	return nil
 }
@@ -209,8 +209,8 @@ func (n worker) unfit() string {
 	switch {
 	case n.machine != nil && !n.machine.DeletionTimestamp.IsZero():
 		return "Machine " + n.machine.Name + " is being deleted"
-	case n.group != "":
-		return n.group + " is paused"
+	case n.pausedGroup != "":
+		return n.pausedGroup + " is paused"
 	case n.unconfirmed() != "":
 		return "the status of " + n.unconfirmed() + " does not name the Node"
 	case !n.node.DeletionTimestamp.IsZero():

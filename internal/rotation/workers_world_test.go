@@ -98,7 +98,7 @@ func newWorkerWorld(t *testing.T, what model.RotationSubject) *workerWorld {
 	w.s = &scope.Scope{Cluster: w.Cluster, ControlPlane: w.ControlPlane, Operation: &record.Operation{Kind: record.Rotations, Name: "audit"}}
 	w.ControlPlane.Annotations = map[string]string{controlplanev1.RotationAnnotation: "audit"}
 	w.stored.ToToken = secrets.TokenHash(rotatedToken)
-	w.AddSecret(secrets.PreviousToken(w.stored.ToToken), map[string][]byte{secrets.ValueKey: []byte(rotatedToken)})
+	w.AddSecret(secrets.KeptToken(w.stored.ToToken), map[string][]byte{secrets.ValueKey: []byte(rotatedToken)})
 	w.startManager()
 	return w
 }

@@ -91,7 +91,7 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 		return err
 	}
 	if hash := o.Metadata[bucket.TokenHash]; own.unlabeled[hash] {
-		return kept{fmt.Errorf("the file may belong to another cluster, because Secret %s has no label %s", secrets.PreviousToken(hash), clusterv1.ClusterNameLabel)}
+		return kept{fmt.Errorf("the file may belong to another cluster, because Secret %s has no label %s", secrets.KeptToken(hash), clusterv1.ClusterNameLabel)}
 	}
 	if err := r.confirmDeletion(ctx, s, t); err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 // Runbook returns the URL of the page that helps with a wait, also if the wait needs no operator yet. Only the cause,
 // the remedies and the rule count. A wait of another release, with unknown values, gets the index of all runbooks.
 func Runbook(w model.Wait) string {
-	return cmp.Or(runbookOfSituation(w), causeRunbooks[w.Cause], subjectRunbooks[w.Rule], runbookOfReplacementReason(w), stepRunbooks[w.Rule], model.RunbookIndex)
+	return cmp.Or(runbookOfSituation(w), causeRunbooks[w.Cause], subjectRunbooks[w.Rule], runbookOfProblem(w), stepRunbooks[w.Rule], model.RunbookIndex)
 }
 
 // Runbook returns the URL of the page that helps with the verdict, empty unless an operator is needed.
@@ -61,8 +61,8 @@ func runbookOfSituation(w model.Wait) string {
 
 func offersOnly(w model.Wait, r model.WaitRemedy) bool { return len(w.Remedies) == 1 && w.Offers(r) }
 
-// runbookOfReplacementReason returns the page for something that can stop any step, empty for none.
-func runbookOfReplacementReason(w model.Wait) string {
+// runbookOfProblem returns the page for something that can stop any step, empty for none.
+func runbookOfProblem(w model.Wait) string {
 	switch {
 	case w.Cause == model.CausePrerequisite && w.Offers(model.RemedyReconnect):
 		return model.RunbookRegistration

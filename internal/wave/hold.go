@@ -11,20 +11,33 @@ import (
 // Reason is why a change may not begin. A higher value is more urgent.
 type Reason int
 
-// The reasons. Hold.Text describes each.
+// The reasons. Each describes a control plane of an earlier wave.
 const (
+	// Open means that nothing holds the change back.
 	Open Reason = iota
+	// LastLook means that the control plane has soaked, and is observed once more before the change begins.
 	LastLook
+	// Unconfirmed means that the control plane has not been observed healthy recently.
 	Unconfirmed
+	// MayArrive means that the control plane does not have the change, and may still get it.
 	MayArrive
+	// Resting means that the rollout is held, or waits for a window. Unlike Incomplete, that is planned.
 	Resting
+	// Soaking means that the control plane runs the change, and has not been healthy for long enough.
 	Soaking
+	// Incomplete means that the rollout has not ended.
 	Incomplete
+	// NotObserved means that no observation has the current spec.
 	NotObserved
+	// OlderVersion means that the spec has an older version than the change.
 	OlderVersion
+	// Paused means that the control plane is paused, and therefore not observed.
 	Paused
+	// Failing means that the control plane has a problem now.
 	Failing
+	// Alone means that the earlier wave has no control plane left, and the change had not soaked there.
 	Alone
+	// Stopped means that an operator has to decide. Hold.Kind says why.
 	Stopped
 )
 

@@ -33,11 +33,12 @@ type Kind int
 const (
 	// Failed ends when the canary has soaked again.
 	Failed Kind = iota + 1
-	// Dropped is a Field.IsDropped of the value that the later control plane has.
+	// Dropped means that the canary had the value of the later control plane, and gave it up before it had soaked.
 	Dropped
-	// Missed is a SettingsRecord.GapAt.
+	// Missed means that the canary had a spec which Drover did not see, and which may have been bad.
 	Missed
-	// Rejected is a Field.RejectedAt, for any value of the later control plane: a list may still contain the bad item.
+	// Rejected means that the canary has rolled back or corrected a value of the field. That stops any value of the
+	// later control plane, because a list may still contain the bad item.
 	Rejected
 )
 

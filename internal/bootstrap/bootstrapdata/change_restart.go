@@ -67,7 +67,7 @@ func (r *Renderer) rotation(ctx context.Context, t *Target, restart desired.Rest
 	}
 	// With another token than the datastore's, the server would never start again.
 	if secrets.TokenHash(token) != restart.TokenHash {
-		return rotation, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "Secret %s no longer contains the new token: restore the Secret", secrets.PreviousToken(restart.TokenHash))
+		return rotation, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "Secret %s no longer contains the new token: restore the Secret", secrets.KeptToken(restart.TokenHash))
 	}
 	rotation.Token, err = secrets.Password(token)
 	return rotation, err

@@ -139,8 +139,8 @@ func mayCreate(observed model.Observation) bool {
 		return false
 	}
 	for _, m := range observed.Machines {
-		isRolledOut := !m.UpToDate() && observed.ControlPlane.RolloutHeld == ""
-		if m.Deleting || m.Unhealthy != nil || isRolledOut {
+		awaitsRollout := !m.UpToDate() && observed.ControlPlane.RolloutHeld == ""
+		if m.Deleting || m.Unhealthy != nil || awaitsRollout {
 			return true
 		}
 	}

@@ -36,7 +36,7 @@ type Options struct {
 	// Storage opens the bucket with the data of a restore. Nil means that the bucket is
 	// not checked.
 	Storage *storage.Storage
-	// Workers is the one that restarts workers for rotations. Nil means that nothing is remembered about workers.
+	// Workers remembers the workers that a rotation restarts, and must be the same as in the Actor. Nil means that nothing is remembered about workers.
 	Workers *rotation.Workers
 	// DryRuns is a client of the management cluster, which gets only dry runs of the writes that an operation needs after
 	// its start. Nil means that no write is tried.

@@ -98,13 +98,13 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 func sample(s *scope.Scope, o Outcome) wave.Sample {
 	observed := &o.Observation
 	running := runningSettings(s, observed.Machines)
-	hasSpec := len(running) == 0 && observed.ControlPlane.Initialized && observed.Cluster.PendingVersion == ""
+	runsSpec := len(running) == 0 && observed.ControlPlane.Initialized && observed.Cluster.PendingVersion == ""
 	out := wave.Sample{
 		Running: running, Watched: observed.Watched, HealthyFor: observed.HealthyFor, Restarts: observed.Restarts, LastRestart: observed.LastRestart,
 		Rests: slices.Contains(lastingWaits, o.Decision.Rule), NeedsOperator: o.Problem != "" && o.Decision.Rule != plan.HoldRollout,
 		HasBegun: desired.HasSlot(s.ControlPlane), IsStep: isStep(s),
 		Waits:    observed.ControlPlane.Slot == model.SlotQueued || observed.ControlPlane.Slot == model.SlotOffered,
-		Complete: hasSpec && !desired.HasSlot(s.ControlPlane),
+		Complete: runsSpec && !desired.HasSlot(s.ControlPlane),
 	}
 	hasProblem := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return observed.IsUnhealthy(&m) || observed.Unreachable(&m) })
 	why := plan.Unhealthy(*observed)

@@ -75,8 +75,8 @@ func (u *Upkeep) restoreLegacy(ctx context.Context, s *scope.Scope, cp *controlp
 func recordIsMissing(s *scope.Scope, last controlplanev1.LastRemediationStatus) bool {
 	for _, m := range s.Machines {
 		isNewer := controlplanev1.CreatedAt(m).After(last.Timestamp.Time)
-		wasNotDeleted := m.Name == last.Machine && desired.Stays(m)
-		if isNewer || wasNotDeleted {
+		remediationNeverBegan := m.Name == last.Machine && desired.Stays(m)
+		if isNewer || remediationNeverBegan {
 			return false
 		}
 	}

@@ -21,10 +21,10 @@ const MoveLabel = "clusterctl.cluster.x-k8s.io/move"
 // LookupKeptToken reads the kept token with a hash, and the name of the cluster that it was
 // first kept for. The token is secret.
 func LookupKeptToken(ctx context.Context, r client.Reader, namespace, hash string) (token, clusterName string, err error) {
-	key := client.ObjectKey{Namespace: namespace, Name: PreviousToken(hash)}
+	key := client.ObjectKey{Namespace: namespace, Name: KeptToken(hash)}
 	// The hash can come from a file of any origin.
 	if hash == "" || strings.Trim(hash, "0123456789abcdef") != "" {
-		return "", "", &ContentError{Secret: client.ObjectKey{Namespace: namespace, Name: PreviousToken("HASH")}, NotFound: true, Problem: "the hash is not hexadecimal"}
+		return "", "", &ContentError{Secret: client.ObjectKey{Namespace: namespace, Name: KeptToken("HASH")}, NotFound: true, Problem: "the hash is not hexadecimal"}
 	}
 	secret, err := get(ctx, r, key)
 	if err != nil {
@@ -41,7 +41,7 @@ func LookupKeptToken(ctx context.Context, r client.Reader, namespace, hash strin
 // KeepToken stores a token that opens snapshots under its hash. The Secret has no owner,
 // because files in a bucket outlive every object. Drover never deletes the Secret.
 func KeepToken(ctx context.Context, c client.Client, live client.Reader, cluster client.ObjectKey, hash, token string) error {
-	key := client.ObjectKey{Namespace: cluster.Namespace, Name: PreviousToken(hash)}
+	key := client.ObjectKey{Namespace: cluster.Namespace, Name: KeptToken(hash)}
 	found, err := get(ctx, live, key)
 	switch {
 	case IsNotFound(err):

@@ -91,9 +91,9 @@ func Names(cluster string) NameSet {
 	}
 }
 
-// PreviousToken returns the name of the Secret with a token that opens snapshots. The
+// KeptToken returns the name of the Secret with a token that opens snapshots. The
 // hash is that of RKE2.
-func PreviousToken(hash string) string { return "rke2-token-" + hash }
+func KeptToken(hash string) string { return "rke2-token-" + hash }
 
 // CAName returns the name of the Secret of one CA.
 func CAName(cluster string, purpose Purpose) string {

@@ -45,7 +45,7 @@ func TestTokenInUseKeepsItsByteOrderMark(t *testing.T) {
 func TestHashDecidesHowAKeptTokenIsRead(t *testing.T) {
 	for _, want := range []string{"abc", "\uFEFFabc"} {
 		hash := TokenHash(want)
-		c := fake.NewFakeClient(tokenSecret(PreviousToken(hash), "\uFEFFabc\r\n"))
+		c := fake.NewFakeClient(tokenSecret(KeptToken(hash), "\uFEFFabc\r\n"))
 		if got, _, err := LookupKeptToken(t.Context(), c, "demo", hash); got != want || err != nil {
 			t.Errorf("got %q, %v, want %q", got, err, want)
 		}

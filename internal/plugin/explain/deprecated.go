@@ -13,7 +13,7 @@ import (
 
 // judgeAsBefore sets the State, and marks the blockers.
 func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
-	e.State = previousState(in, d, *e)
+	e.State = stateWithoutVerdict(in, d, *e)
 	for i, w := range e.Waits {
 		if e.State == Blocked && stuck(in.Observation, w.Wait) {
 			e.Waits[i].Stuck = stuckBlockers(in.Observation, w.Wait, e.BlockingObjects)
@@ -29,7 +29,7 @@ func (e *Explanation) blockAsBefore(runbook string) {
 	}
 }
 
-// runbookWithoutVerdict returns the runbook of a control plane that previousState calls Blocked.
+// runbookWithoutVerdict returns the runbook of a control plane that stateWithoutVerdict calls Blocked.
 func runbookWithoutVerdict(d model.Decision) string {
 	if d.Settled() {
 		return model.RunbookUnhealthyServers
@@ -37,9 +37,9 @@ func runbookWithoutVerdict(d model.Decision) string {
 	return verdict.Runbook(d.Waits[0])
 }
 
-// previousState returns the State. A control plane without a pending change is Settled
+// stateWithoutVerdict returns the State. A control plane without a pending change is Settled
 // only if every server is healthy.
-func previousState(in Input, d model.Decision, e Explanation) State {
+func stateWithoutVerdict(in Input, d model.Decision, e Explanation) State {
 	switch {
 	case d.Settled() && len(e.UnhealthyComponents)+len(e.UnhealthyMembers)+len(e.Health) > 0:
 		return Blocked

@@ -299,7 +299,7 @@ func count(s model.Observation) Servers {
 }
 
 func doing(s model.Observation, d model.Decision, e Explanation) string {
-	causeIsNotHealth := e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy
+	serversAreNotTheCause := e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy
 	switch {
 	case s.ControlPlane.Deleting || s.Cluster.Deleting:
 		return "being deleted"
@@ -329,7 +329,7 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "no change is pending, but a worker can't find the servers"
 	case d.Settled() && e.Verdict != nil && e.Verdict.Cause == model.CausePrerequisite:
 		return "no change is pending, but an object is missing or wrong"
-	case d.Settled() && e.State != Settled && causeIsNotHealth:
+	case d.Settled() && e.State != Settled && serversAreNotTheCause:
 		return "the manager has not confirmed the desired state"
 	case d.Settled() && e.State != Settled:
 		return "no change is pending, but a server is unhealthy"

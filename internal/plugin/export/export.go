@@ -128,7 +128,7 @@ func (r *collector) keptTokens(ctx context.Context, cp *controlplanev1.RKE2Contr
 	}
 	for i := range list.Items {
 		secret := &list.Items[i]
-		hash, kept := strings.CutPrefix(secret.Name, secrets.PreviousToken(""))
+		hash, kept := strings.CutPrefix(secret.Name, secrets.KeptToken(""))
 		if !kept {
 			continue
 		}

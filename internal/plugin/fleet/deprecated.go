@@ -16,14 +16,14 @@ import (
 
 // This file reads a status without a verdict, which CAPRKE2 or an earlier release of Drover has written.
 
-// previousNeedsOperator reports whether a State needs an operator.
-func (r reader) previousNeedsOperator(s State) bool {
-	return slices.Contains([]State{Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Held}, s) || r.previousWaitNeedsOperator(r.previousFirstWait())
+// needsOperatorWithoutVerdict reports whether a State needs an operator.
+func (r reader) needsOperatorWithoutVerdict(s State) bool {
+	return slices.Contains([]State{Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Held}, s) || r.waitNeedsOperatorWithoutVerdict(r.firstWaitWithoutVerdict())
 }
 
 // runbookWithoutVerdict returns the runbook of a State that needs an operator.
 func (r reader) runbookWithoutVerdict(s State) string {
-	switch w := r.previousFirstWait(); {
+	switch w := r.firstWaitWithoutVerdict(); {
 	case s == Unavailable:
 		return model.RunbookQuorumLost
 	case s == Unreachable:
@@ -39,11 +39,11 @@ func (r reader) runbookWithoutVerdict(s State) string {
 	}
 }
 
-func (r reader) previousBlocked() reading {
+func (r reader) blockedWithoutVerdict() reading {
 	v := r.wait(Blocked)
-	needed := r.previousWaitNeedsOperator(r.previousFirstWait())
+	needed := r.waitNeedsOperatorWithoutVerdict(r.firstWaitWithoutVerdict())
 	switch {
-	case needed && !isHold(r.previousFirstWait()):
+	case needed && !isHold(r.firstWaitWithoutVerdict()):
 	case conditions.IsTrue(r.cp, controlplanev1.StalledCondition):
 		v = r.unhealthy()
 		if len(r.cp.Status.Waits) > 0 || v.state == "" {
@@ -64,20 +64,20 @@ func isHold(w controlplanev1.Wait) bool {
 	})
 }
 
-// previousFirstWait returns the first wait that needs an operator, or else the first wait. A hold hides no other such wait.
-func (r reader) previousFirstWait() controlplanev1.Wait {
+// firstWaitWithoutVerdict returns the first wait that needs an operator, or else the first wait. A hold hides no other such wait.
+func (r reader) firstWaitWithoutVerdict() controlplanev1.Wait {
 	waits := r.cp.Status.Waits
 	if len(waits) == 0 {
 		return controlplanev1.Wait{}
 	}
-	if i := slices.IndexFunc(waits, func(w controlplanev1.Wait) bool { return r.previousWaitNeedsOperator(w) && !isHold(w) }); i >= 0 {
+	if i := slices.IndexFunc(waits, func(w controlplanev1.Wait) bool { return r.waitNeedsOperatorWithoutVerdict(w) && !isHold(w) }); i >= 0 {
 		return waits[i]
 	}
-	return waits[max(0, slices.IndexFunc(waits, r.previousWaitNeedsOperator))]
+	return waits[max(0, slices.IndexFunc(waits, r.waitNeedsOperatorWithoutVerdict))]
 }
 
-// previousWaitNeedsOperator reports whether a wait needs an operator. A wait without blockers is a failed action.
-func (r reader) previousWaitNeedsOperator(w controlplanev1.Wait) bool {
+// waitNeedsOperatorWithoutVerdict reports whether a wait needs an operator. A wait without blockers is a failed action.
+func (r reader) waitNeedsOperatorWithoutVerdict(w controlplanev1.Wait) bool {
 	isFailedAction := w.Rule != "" && len(w.Blockers) == 0
 	return w.NeedsOperator || (isFailedAction && r.now.Sub(w.Since.Time) >= patience)
 }

@@ -100,7 +100,7 @@ func (r reader) needsOperator(v reading) bool {
 	case v.outdated:
 		return v.unobserved
 	case r.cp.Status.Verdict == nil:
-		return r.previousNeedsOperator(v.state)
+		return r.needsOperatorWithoutVerdict(v.state)
 	default:
 		return r.reports(controlplanev1.VerdictNeedsOperator)
 	}
@@ -241,7 +241,7 @@ func (r reader) blocked() reading {
 	isCause := func(w controlplanev1.Wait) bool { return w.Cause == r.cp.Status.Verdict.Cause }
 	switch v := r.cp.Status.Verdict; {
 	case v == nil:
-		return r.previousBlocked()
+		return r.blockedWithoutVerdict()
 	case v.State != controlplanev1.VerdictNeedsOperator:
 		return reading{}
 	case model.WaitCause(v.Cause) == model.CauseHold:
@@ -323,7 +323,7 @@ func (r reader) reconciling() reading {
 func (r reader) firstWait() controlplanev1.Wait {
 	switch v := r.cp.Status.Verdict; {
 	case v == nil:
-		return r.previousFirstWait()
+		return r.firstWaitWithoutVerdict()
 	case v.State == controlplanev1.VerdictNeedsOperator:
 		return controlplanev1.Wait{Rule: v.Rule, Message: v.Message, Since: v.Since}
 	case len(r.cp.Status.Waits) > 0:

@@ -9,12 +9,7 @@ import (
 
 // ChecksUnread reports whether an observation has not read the health checks, because a server joins, restarts or leaves.
 func ChecksUnread(s model.Observation) bool {
-	return slices.ContainsFunc(s.Machines, func(m model.Machine) bool {
-		if m.Paused {
-			return false
-		}
-		return m.Deleting || m.NodeName == "" || m.Restarting()
-	})
+	return slices.ContainsFunc(s.Machines, model.Machine.IsInTransit)
 }
 
 // HealthGate returns the planner's wait for the health checks, also if a hold or a window comes first. The wait needs an

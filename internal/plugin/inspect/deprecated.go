@@ -8,7 +8,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
-// previouslyReportsNoQuorum reads the status of a manager that reports no verdict.
-func previouslyReportsNoQuorum(cp *controlplanev1.RKE2ControlPlane) bool {
+// reportsNoQuorumWithoutVerdict reads the status of a manager that reports no verdict.
+func reportsNoQuorumWithoutVerdict(cp *controlplanev1.RKE2ControlPlane) bool {
 	return strings.Contains(conditions.GetMessage(cp, controlplanev1.AvailableCondition), "etcd has no quorum")
 }

@@ -35,7 +35,7 @@ func Reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
 		out.Stale = cp.Status.ObservedGeneration < cp.Generation
 		out.QuorumLost = last.Cause == model.CauseQuorumLost
 	} else {
-		out.QuorumLost = previouslyReportsNoQuorum(cp)
+		out.QuorumLost = reportsNoQuorumWithoutVerdict(cp)
 	}
 	changes := func(kind string) bool { return !conditions.IsFalse(cp, kind) }
 	out.Settled = len(cp.Status.Waits) == 0 && !slices.ContainsFunc([]string{

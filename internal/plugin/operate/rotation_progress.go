@@ -48,7 +48,7 @@ func (o *Operator) rotationProgress(ctx context.Context, r *controlplanev1.RKE2R
 	}
 	offers := func(remedy model.WaitRemedy) bool {
 		if cp.Status.Verdict == nil {
-			return previouslyOffers(message, remedy)
+			return offersWithoutRemedies(message, remedy)
 		}
 		return slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
 			ofRollout := plan.Of(w.Rule).Activity == plan.RollingOut

@@ -7,28 +7,28 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 	if s.Record == NoRecord && s.Task == NoTask {
 		return out
 	}
-	works := w.kubeletHealthy(s)
+	runsTasks := w.kubeletHealthy(s)
 	if s.Host == Up {
-		out = r.taskSteps(out, w, n, works)
+		out = r.taskSteps(out, w, n, runsTasks)
 	}
 	if s.Paused || w.Paused {
 		return out
 	}
 	finished := !s.mayStop()
-	recovered := works && !s.ComponentFailed
+	recovered := runsTasks && !s.ComponentFailed
 	switch record := s.Record; {
-	case record == Preparing && works:
+	case record == Preparing && runsTasks:
 		out = add(out, ChangePrepared, n)
 	case record == Evicting && w.apiResponds():
 		out = add(out, PodsEvicted, n)
-	case record == Switching && finished && works:
+	case record == Switching && finished && runsTasks:
 		if w.External || w.Leader() >= 0 {
 			out = add(out, ResultRead, n)
 		}
 	case record == SwitchFailed && recovered && !s.RestartDue:
 		out = add(out, HostConfirmsLater, n)
 	case s.Overdue:
-	case record == Preparing, record.switched() && !recovered && !s.taskAdvances(works):
+	case record == Preparing, record.switched() && !recovered && !s.taskAdvances(runsTasks):
 		out = add(out, ChangeTimeout, n)
 	}
 	return r.changeFaults(out, w, n)
