@@ -239,5 +239,5 @@ func TestAPatchOfTheSameObjectFailsForAnother(t *testing.T) {
 	w.g.Expect(labeled("second")).To(Succeed(), "a newer version is no conflict")
 	w.g.Expect(api.Delete(t.Context(), read)).To(Succeed())
 	w.create(userSecret(w.namespace, "reused"))
-	w.g.Expect(labeled("third")).To(MatchError(apierrors.IsConflict, "a conflict"))
+	w.g.Expect(labeled("third")).To(MatchError(apierrors.IsInvalid, "a change of the UID"))
 }

@@ -12,7 +12,7 @@ func From(read client.Object) client.Patch {
 // SameObject returns the merge patch from an object as it was read, for a value that no other writer changes. The patch
 // fails only if another object has taken the name since that read.
 func SameObject(read client.Object) client.Patch {
-	// The API server treats a UID in a patch as a precondition.
+	// The patch then contains the UID, which the API server refuses to change.
 	withoutUID := read.DeepCopyObject().(client.Object)
 	withoutUID.SetUID("")
 	return client.MergeFrom(withoutUID)
