@@ -48,19 +48,46 @@ type answer struct {
 // Read requests the status of all servers simultaneously, and then the member
 // list from one voter. Failures become unknown facts.
 func Read(ctx context.Context, c Members, servers []Server, now func() time.Time) Membership {
-	var nodes []string
+	var staying, released []string
 	for _, s := range servers {
-		if s.Node != "" && !s.Gone {
-			nodes = append(nodes, s.Node)
+		switch {
+		case s.Node == "" || s.Gone:
+		case s.HostDeletionPending:
+			released = append(released, s.Node)
+		default:
+			staying = append(staying, s.Node)
 		}
 	}
-	answers := statusOfAll(ctx, c, nodes)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ofReleased := make(chan []answer, 1)
+	go func() { ofReleased <- statusOfAll(ctx, c, released) }()
+	answers := statusOfAll(ctx, c, staying)
+	if len(released) > 0 {
+		// A server whose member was removed may neither answer nor refuse, until its host is gone.
+		if list, complete := listOfOnly(ctx, c, answers); complete {
+			return combine(list, servers, answers, now())
+		}
+	}
+	answers = append(answers, <-ofReleased...)
 	list, err := readList(ctx, c, answers)
 	at := now()
 	if err != nil {
 		return Membership{Members: model.Unknown[[]model.Member](err.Error(), at)}
 	}
 	return combine(list, servers, append(answers, askByAddress(ctx, c, list.members, servers, answers)...), at)
+}
+
+// listOfOnly returns the member list, and whether every member is among the answers. No other server has a member then.
+func listOfOnly(ctx context.Context, c Members, answers []answer) (listing, bool) {
+	if slices.ContainsFunc(answers, func(a answer) bool { return a.err != nil || a.status.Leader == 0 }) {
+		return listing{}, false
+	}
+	list, err := readList(ctx, c, answers)
+	isMissing := func(m etcd.Member) bool {
+		return !m.IsPlaceholder() && !slices.ContainsFunc(answers, func(a answer) bool { return a.status.ID == m.ID })
+	}
+	return list, err == nil && !slices.ContainsFunc(list.members, isMissing)
 }
 
 // FromList returns the membership for a member list from another source. The

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
@@ -50,6 +51,52 @@ func TestDepartedServersAreNotAsked(t *testing.T) {
 	departed := read.Members.Value[1]
 	if departed.Answers.Known || departed.Answers.Reason != "Node n2 does not exist, or is being deleted and has no Machine" {
 		t.Errorf("answer of the departed member: %+v", departed.Answers)
+	}
+}
+
+// slowSecond is a recorder with a second member on n2, which answers only after some time.
+type slowSecond struct{ recorder }
+
+const slowness = 9 * time.Second
+
+func (s *slowSecond) Status(ctx context.Context, node string) (etcd.Status, error) {
+	if node != "n2" {
+		return s.recorder.Status(ctx, node)
+	}
+	select {
+	case <-time.After(slowness):
+		return etcd.Status{ID: 2, Leader: 1, Term: 1}, nil
+	case <-ctx.Done():
+		return etcd.Status{}, ctx.Err()
+	}
+}
+
+func TestAReleasedServerIsAwaitedOnlyIfItHasAMember(t *testing.T) {
+	first, second := etcd.Member{ID: 1, Name: "n1-0a1b2c3d"}, etcd.Member{ID: 2, Name: "n2-0a1b2c3d"}
+	for name, c := range map[string]struct {
+		members  []etcd.Member
+		released bool
+		wait     time.Duration
+	}{
+		"released and removed": {members: []etcd.Member{first}, released: true},
+		"released and listed":  {members: []etcd.Member{first, second}, released: true, wait: slowness},
+		"not released":         {members: []etcd.Member{first}, wait: slowness},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			read := Read(t.Context(), &slowSecond{recorder{members: c.members}}, []Server{
+				{Machine: "m1", Node: "n1", MemberName: first.Name},
+				{Machine: "m2", Node: "n2", MemberName: second.Name, HostDeletionPending: c.released},
+			}, time.Now)
+			if waited := time.Since(began); waited != c.wait || len(read.Members.Value) != len(c.members) {
+				t.Errorf("%s: %+v after %s", name, read.Members, waited)
+			}
+			for _, m := range read.Members.Value {
+				if !m.Answers.Known || !m.Answers.Value {
+					t.Errorf("%s: %+v has not answered", name, m)
+				}
+			}
+		})
 	}
 }
 
