@@ -184,7 +184,9 @@ func TestAnObservedChangeTriggersNoReconcile(t *testing.T) {
 func TestTheEndOfAMachineIsReportedOnce(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)
 	isReported := func(m *clusterv1.Machine) bool {
-		return (&Reconciler{Client: w.Management}).otherMachineIsGone().Delete(event.DeleteEvent{Object: m})
+		gone := event.DeleteEvent{Object: m}
+		g.Expect(workerBecameUnreachable().Delete(gone)).To(BeFalse())
+		return (&Reconciler{Client: w.Management}).otherMachineIsGone().Delete(gone)
 	}
 	m := w.AddServer(0)
 	g.Expect(isReported(m)).To(BeFalse())

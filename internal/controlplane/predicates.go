@@ -80,7 +80,8 @@ func machineChangedForUpkeep() predicate.Predicate {
 
 // workerBecameUnreachable accepts a worker that stops reporting, or that reports again.
 func workerBecameUnreachable() predicate.Predicate {
-	return predicate.And(noCreations(), onUpdate(func(before, after *clusterv1.Machine) bool {
+	noDeletions := predicate.Funcs{DeleteFunc: func(event.DeleteEvent) bool { return false }} // see otherMachineIsGone
+	return predicate.And(noCreations(), noDeletions, onUpdate(func(before, after *clusterv1.Machine) bool {
 		return observe.IsUnreachableWorker(before) != observe.IsUnreachableWorker(after)
 	}))
 }

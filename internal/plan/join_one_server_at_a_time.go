@@ -63,7 +63,7 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	w := model.Wait{
 		Cause: model.CauseJoin, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec},
 		Machine: held, NeedsOperator: late,
-		Recheck: later, // watches report the Node and the static pods, but not the etcd member
+		Recheck: later, // watches report the static pods and the Node of the Machine, but not the etcd member
 	}
 	what, unblock := "its Node to register", v.joinAdvice(m, late)
 	switch {
