@@ -21,8 +21,6 @@ const (
 	Port = 2379
 	// idleLife is how long the client of an idle member is kept.
 	idleLife = 2 * time.Minute
-	// betweenObservations is the usual time between two observations while a server joins or leaves.
-	betweenObservations = 15 * time.Second
 )
 
 // Pool contains the connections to etcd members, separate for each cluster. A
@@ -188,9 +186,9 @@ func (c *Cluster) connect(node string, t workload.Timeouts) (*link, error) {
 			return conn, err
 		}),
 		grpc.WithNoProxy(),
-		// An idle tunnel occupies 1 MB, but must last while another member times out, and between two observations of a
-		// rollout: a new one takes five round trips.
-		grpc.WithIdleTimeout(t.Total()+betweenObservations),
+		// An idle tunnel occupies 1 MB, but must last while another member times out, and for the 15 seconds between two
+		// observations of a rollout: a new one takes five round trips.
+		grpc.WithIdleTimeout(2*t.Total()),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: t.Total()}),
 		// Without pings, a tunnel to a failed node would appear open for minutes. etcd
