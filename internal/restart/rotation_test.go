@@ -58,11 +58,12 @@ func (w *world) staged() map[string]string {
 	w.g.Expect(w.tasks()).To(HaveLen(1), w.record().Message)
 	secret, files := &corev1.Secret{}, map[string]string{}
 	pod := &w.tasks()[0]
-	if w.rotation != nil && w.rotation.What == model.EncryptionKeys {
+	switch {
+	case w.rotation != nil && w.rotation.What == model.EncryptionKeys:
 		packed, err := base64.StdEncoding.DecodeString(pod.Spec.Containers[0].Env[0].Value)
 		w.g.Expect(err).NotTo(HaveOccurred())
 		secret.Data = map[string][]byte{"": packed}
-	} else if w.rotation != nil && w.rotation.What == model.Token {
+	case w.rotation != nil && w.rotation.What == model.Token:
 		w.g.Expect(api.Get(w.t.Context(), client.ObjectKeyFromObject(pod), secret)).To(MatchError(apierrors.IsNotFound, "no Secret"))
 		w.podRuns()
 		w.g.Expect([]model.ChangeState{w.follow().State, w.follow().State}).To(HaveEach(model.ChangeRunning))
@@ -70,7 +71,7 @@ func (w *world) staged() map[string]string {
 		packed, err := base64.StdEncoding.DecodeString(w.execs.Inputs(pod.Name)[0])
 		w.g.Expect(err).NotTo(HaveOccurred())
 		secret.Data = map[string][]byte{"": packed}
-	} else {
+	default:
 		w.g.Expect(api.Get(w.t.Context(), client.ObjectKeyFromObject(pod), secret)).To(Succeed())
 	}
 	for _, packed := range secret.Data {

@@ -104,11 +104,7 @@ func Differences(from, to Settings) Settings {
 func (m *Member) seeSpec(spec Settings, now time.Time, isGated func(name string) bool) {
 	r := &m.Record
 	r.ChangedAt = cmp.Or(r.ChangedAt, now)
-	recorded := Settings{}
-	for name, f := range r.Fields {
-		recorded[name] = f.Value
-	}
-	changed := Differences(recorded, spec)
+	changed := Differences(r.values(), spec)
 	if len(changed) == 0 {
 		return
 	}
@@ -160,12 +156,21 @@ func (m *Member) seeSpec(spec Settings, now time.Time, isGated func(name string)
 		fields[name] = f
 	}
 	r.IsStep = r.IsStep && r.Fields[Version].Value == spec[Version]
-	r.Revision = r.Revision + 1
+	r.Revision++
 	r.ChangedAt = now
 	r.Fields = fields
 	r.Failed = false
 	r.Unfinished = false
 	r.HasRun = false
+}
+
+// values returns the recorded spec.
+func (r *SettingsRecord) values() Settings {
+	out := Settings{}
+	for name, f := range r.Fields {
+		out[name] = f.Value
+	}
+	return out
 }
 
 func (f Field) rejected(now time.Time) Field {

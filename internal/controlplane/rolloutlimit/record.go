@@ -71,7 +71,7 @@ func (m *member) seeGeneration(generation int64, now time.Time) {
 		// During a pause, a manager may have printed revisions that it has not stored. A pass for one of them must not
 		// apply to another spec, so these numbers are skipped.
 		m.Record.GapAt = now
-		m.Record.Revision = m.Record.Revision + edits
+		m.Record.Revision += edits
 	}
 }
 

@@ -28,13 +28,13 @@ func (u *upgrade) budgets() []Finding {
 		switch {
 		case h.Limit > 0:
 			f.Result = Warning
-			f.Message = f.Message + "; a drain ends after " + explain.Age(h.Limit) + " without the eviction"
+			f.Message += "; a drain ends after " + explain.Age(h.Limit) + " without the eviction"
 		case h.Drain == DrainedIfReplaced:
 			f.Result = Warning
-			f.Message = f.Message + "; the worker is drained only if it is not changed in place"
+			f.Message += "; the worker is drained only if it is not changed in place"
 		case h.Drain == DrainUnknown:
 			f.Result = Unknown
-			f.Message = f.Message + "; the steps of the server are unknown, and may include a drain"
+			f.Message += "; the steps of the server are unknown, and may include a drain"
 		}
 		found = append(found, f)
 	}

@@ -75,8 +75,8 @@ func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
 	}
 	shorten := func(column string, least int) {
 		by := max(0, min(excess, widths[column]-least))
-		widths[column] = widths[column] - by
-		excess = excess - by
+		widths[column] -= by
+		excess -= by
 	}
 	shorten(colNamespace, leastName)
 	shorten(colName, leastName+len("-0000"))
