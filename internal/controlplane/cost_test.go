@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -24,6 +25,7 @@ import (
 	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 )
 
@@ -102,16 +104,19 @@ func TestOnlyUrgentChangesOfMachinesAreObservedAtOnce(t *testing.T) {
 	const deleting = clusterv1.MachineDeletingCondition
 	w := clustertest.New(t, 0)
 	before := w.AddServer(0)
+	r := &Reconciler{Client: w.Management, EventDelay: time.Second}
 	for name, c := range map[string]struct {
 		change func(*clusterv1.Machine)
-		urgent bool
+		want   time.Duration
 	}{
-		"the health of the Node": {change: condition(clusterv1.MachineNodeReadyCondition, "Test")},
-		"the drain":              {change: condition(deleting, clusterv1.MachineDeletingDrainingNodeReason)},
-		"the first hook":         {change: condition(deleting, clusterv1.MachineDeletingWaitingForPreDrainHookReason), urgent: true},
-		"the second hook":        {change: condition(deleting, clusterv1.MachineDeletingWaitingForPreTerminateHookReason), urgent: true},
-		"the hooks are lost":     {change: func(m *clusterv1.Machine) { m.Annotations = nil }, urgent: true},
-		"a replacement": {urgent: true, change: func(m *clusterv1.Machine) {
+		"the health of the Node": {change: condition(clusterv1.MachineNodeReadyCondition, "Test"), want: time.Second},
+		"a condition of Drover":  {change: condition(report.OwnedMachineConditions()[0], "Test"), want: never},
+		"the drain":              {change: condition(deleting, clusterv1.MachineDeletingDrainingNodeReason), want: time.Second},
+		"the first hook":         {change: condition(deleting, clusterv1.MachineDeletingWaitingForPreDrainHookReason)},
+		"the second hook":        {change: condition(deleting, clusterv1.MachineDeletingWaitingForPreTerminateHookReason)},
+		"the hooks are lost":     {change: func(m *clusterv1.Machine) { m.Annotations = nil }},
+		"the owner is lost":      {change: func(m *clusterv1.Machine) { m.OwnerReferences = nil }},
+		"a replacement": {change: func(m *clusterv1.Machine) {
 			condition(clusterv1.MachineHealthCheckSucceededCondition, "Test")(m)
 			condition(clusterv1.MachineOwnerRemediatedCondition, "Test")(m)
 		}},
@@ -119,8 +124,7 @@ func TestOnlyUrgentChangesOfMachinesAreObservedAtOnce(t *testing.T) {
 		g, after := NewWithT(t), before.DeepCopy()
 		c.change(after)
 		update := event.UpdateEvent{ObjectOld: before, ObjectNew: after}
-		g.Expect(machineIsUrgent().Update(update)).To(Equal(c.urgent), name)
-		g.Expect(machineChanged().Update(update)).To(BeTrue(), name)
+		g.Expect(delayOf(t, func(q queue) { r.machineEvents().Update(t.Context(), update, q) })).To(Equal(c.want), name)
 	}
 }
 
@@ -151,7 +155,7 @@ func TestProgressOfClusterAPIIsObservedLater(t *testing.T) {
 		"a leaving server is joined": {changed(leaving, func(m *clusterv1.Machine) { m.Status.NodeRef.Name = "" }), leaving, time.Second},
 	} {
 		update := event.UpdateEvent{ObjectOld: c.before, ObjectNew: c.after}
-		got := delayOf(t, func(q queue) { r.machineEvents().UpdateFunc(t.Context(), update, q) })
+		got := delayOf(t, func(q queue) { r.machineEvents().Update(t.Context(), update, q) })
 		NewWithT(t).Expect(got).To(Equal(c.want), name)
 	}
 }
@@ -161,7 +165,7 @@ func TestAnObservedChangeTriggersNoReconcile(t *testing.T) {
 	m := w.AddServer(0)
 	r := &Reconciler{Client: w.Management, EventDelay: time.Second}
 	created := func(m *clusterv1.Machine) time.Duration {
-		return delayOf(t, func(q queue) { r.machineEvents().CreateFunc(t.Context(), event.CreateEvent{Object: m}, q) })
+		return delayOf(t, func(q queue) { r.machineEvents().Create(t.Context(), event.CreateEvent{Object: m}, q) })
 	}
 	g.Expect(created(m)).To(Equal(time.Second))
 
@@ -180,20 +184,31 @@ func TestAnObservedChangeTriggersNoReconcile(t *testing.T) {
 	g.Expect(created(gone)).To(Equal(never), "the deletion has an event of its own")
 }
 
-// The watch of the control plane's own Machines reports their deletion, and a second event would cause a second observation.
+// names is a work queue that notes the names of the requests.
+type names struct {
+	queue
+	added []string
+}
+
+func (n *names) Add(request reconcile.Request) { n.added = append(n.added, request.Name) }
+
+// A second event would cause a second observation.
 func TestTheEndOfAMachineIsReportedOnce(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)
-	isReported := func(m *clusterv1.Machine) bool {
-		gone := event.DeleteEvent{Object: m}
-		g.Expect(workerBecameUnreachable().Delete(gone)).To(BeFalse())
-		return (&Reconciler{Client: w.Management}).otherMachineIsGone().Delete(gone)
+	r := &Reconciler{Client: w.Management}
+	for _, events := range []handler.Funcs{r.machineEvents(), r.machineEventsForUpkeep()} {
+		told := func(owners []metav1.OwnerReference) []string {
+			q, m := &names{}, &clusterv1.Machine{ObjectMeta: builder.Meta(w.Cluster, "gone")}
+			m.OwnerReferences = owners
+			events.Delete(t.Context(), event.DeleteEvent{Object: m}, q)
+			return q.added
+		}
+		owners := []metav1.OwnerReference{*metav1.NewControllerRef(w.ControlPlane, scope.ControlPlaneKind.WithVersion("v1beta2"))}
+		g.Expect(told(owners)).To(ConsistOf(w.ControlPlane.Name), "a server")
+		owners[0].Name = "previous"
+		g.Expect(told(owners)).To(ConsistOf(w.ControlPlane.Name, "previous"), "a server of another control plane")
+		g.Expect(told(nil)).To(ConsistOf(w.ControlPlane.Name), "a worker")
 	}
-	m := w.AddServer(0)
-	g.Expect(isReported(m)).To(BeFalse())
-	m.OwnerReferences[0].Name = "previous"
-	g.Expect(isReported(m)).To(BeTrue(), "a server of another control plane")
-	m.OwnerReferences = nil
-	g.Expect(isReported(m)).To(BeTrue(), "a worker")
 }
 
 func TestAShortDeletionIsReportedOnce(t *testing.T) {

@@ -1,11 +1,9 @@
 package controlplane
 
 import (
-	"context"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
@@ -13,11 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/observe"
-	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -43,7 +38,7 @@ func onUpdate[T client.Object](changed func(before, after T) bool) predicate.Pre
 // server has started.
 func controlPlaneChanged() predicate.Predicate {
 	return onUpdate(func(before, after *controlplanev1.RKE2ControlPlane) bool {
-		return before.Generation != after.Generation || metadataChanged(before, after) || scope.Initialized(before) != scope.Initialized(after)
+		return specOrMetadataChanged(before, after) || scope.Initialized(before) != scope.Initialized(after)
 	})
 }
 
@@ -55,56 +50,8 @@ func metadataChanged(before, after client.Object) bool {
 		before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
 }
 
-// machineChanged ignores changes of the conditions that Drover sets.
-func machineChanged() predicate.Predicate {
-	owned := report.OwnedMachineConditions()
-	theirs := func(m *clusterv1.Machine) clusterv1.MachineStatus {
-		status := m.Status
-		status.Conditions = slices.DeleteFunc(slices.Clone(status.Conditions), func(c metav1.Condition) bool {
-			return slices.Contains(owned, c.Type)
-		})
-		return status
-	}
-	return onUpdate(func(before, after *clusterv1.Machine) bool {
-		return before.Generation != after.Generation || metadataChanged(before, after) ||
-			!equality.Semantic.DeepEqual(theirs(before), theirs(after))
-	})
-}
-
-// machineChangedForUpkeep accepts the changes that are relevant for upkeep.
-func machineChangedForUpkeep() predicate.Predicate {
-	return onUpdate(func(before, after *clusterv1.Machine) bool {
-		return before.Generation != after.Generation || metadataChanged(before, after) || before.Status.NodeRef != after.Status.NodeRef
-	})
-}
-
-// workerBecameUnreachable accepts a worker that stops reporting, or that reports again.
-func workerBecameUnreachable() predicate.Predicate {
-	noDeletions := predicate.Funcs{DeleteFunc: func(event.DeleteEvent) bool { return false }} // see otherMachineIsGone
-	return predicate.And(noCreations(), noDeletions, onUpdate(func(before, after *clusterv1.Machine) bool {
-		return observe.IsUnreachableWorker(before) != observe.IsUnreachableWorker(after)
-	}))
-}
-
-func noCreations() predicate.Predicate {
-	return predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}
-}
-
-// otherMachineIsGone accepts the deletion of a Machine that the control plane of its cluster does not control. The deletion
-// of a control plane waits for the cluster's workers, and new servers wait for the servers of another controller.
-func (r *Reconciler) otherMachineIsGone() predicate.Predicate {
-	return predicate.Funcs{
-		DeleteFunc:  func(e event.DeleteEvent) bool { return !r.isOwnMachine(e.Object) },
-		CreateFunc:  func(event.CreateEvent) bool { return false },
-		UpdateFunc:  func(event.UpdateEvent) bool { return false },
-		GenericFunc: func(event.GenericEvent) bool { return false },
-	}
-}
-
-// isOwnMachine reports whether the control plane of a Machine's cluster is the controller of the Machine.
-func (r *Reconciler) isOwnMachine(machine client.Object) bool {
-	owner, controlled := controlPlaneOf(machine)
-	return controlled && slices.Contains(r.ofLabel(context.Background(), machine), reconcile.Request{NamespacedName: owner})
+func specOrMetadataChanged(before, after client.Object) bool {
+	return before.GetGeneration() != after.GetGeneration() || metadataChanged(before, after)
 }
 
 func clusterChanged() predicate.Predicate {

@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
@@ -80,6 +79,15 @@ func wake(ctx context.Context, controller chan<- event.GenericEvent, key client.
 	}
 }
 
+type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+
+// enqueueAfter delays the control planes from a channel, so that the queue merges the events of a server's static pods.
+func enqueueAfter(delay time.Duration) handler.Funcs {
+	return handler.Funcs{GenericFunc: func(_ context.Context, e event.GenericEvent, q queue) {
+		q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(e.Object)}, delay)
+	}}
+}
+
 // The backoff after an error. Every attempt is cheap and safe, and most errors
 // come from servers that will soon respond again.
 const (
@@ -98,9 +106,7 @@ type Source interface {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, options controller.Options) error {
 	r.watches.woken = make(chan event.GenericEvent)
 	r.watches.upkeepWoken = make(chan event.GenericEvent)
-	b := r.watching(mgr, controllerName, machineIsUrgent(), options).
-		Watches(&clusterv1.Machine{}, r.machineEvents(), builder.WithPredicates(machineChanged())).
-		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(workerBecameUnreachable())).
+	b := r.watching(mgr, controllerName, r.machineEvents(), options).
 		WatchesRawSource(source.Channel(r.watches.woken, enqueueAfter(r.EventDelay)))
 	if len(r.Operations) > 0 {
 		for _, kind := range r.Operations {
@@ -108,7 +114,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 		}
 		b = b.Watches(&controlplanev1.RKE2Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(rolloutSnapshotChanged()))
 	}
-	u := r.watching(mgr, upkeepControllerName, machineChangedForUpkeep(), options).
+	u := r.watching(mgr, upkeepControllerName, r.machineEventsForUpkeep(), options).
 		WatchesRawSource(source.Channel(r.watches.upkeepWoken, enqueueAfter(upkeepDelay)))
 	if connections != nil {
 		r.watches.started = sync.OnceValue(time.Now)
@@ -132,7 +138,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 	return nil
 }
 
-func (r *Reconciler) noteEdit(_ context.Context, e event.UpdateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+func (r *Reconciler) noteEdit(_ context.Context, e event.UpdateEvent, _ queue) {
 	before, wasPlane := e.ObjectOld.(*controlplanev1.RKE2ControlPlane)
 	if after, isPlane := e.ObjectNew.(*controlplanev1.RKE2ControlPlane); wasPlane && isPlane {
 		r.Slots.NoteEdit(before, after)
@@ -140,7 +146,7 @@ func (r *Reconciler) noteEdit(_ context.Context, e event.UpdateEvent, _ workqueu
 }
 
 // watching returns a builder with the watches that both controllers need.
-func (r *Reconciler) watching(mgr ctrl.Manager, name string, machine predicate.Predicate, options controller.Options) *builder.Builder {
+func (r *Reconciler) watching(mgr ctrl.Manager, name string, machines handler.EventHandler, options controller.Options) *builder.Builder {
 	if options.RateLimiter == nil {
 		options.RateLimiter = workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry)
 	}
@@ -148,8 +154,7 @@ func (r *Reconciler) watching(mgr ctrl.Manager, name string, machine predicate.P
 		Named(name).
 		WithOptions(options).
 		For(&controlplanev1.RKE2ControlPlane{}, builder.WithPredicates(controlPlaneChanged())).
-		Owns(&clusterv1.Machine{}, builder.WithPredicates(machine)).
-		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(r.otherMachineIsGone())).
+		Watches(&clusterv1.Machine{}, machines).
 		Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.clusterToControlPlane), builder.WithPredicates(clusterChanged())).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(secretOfCluster()))
 }
