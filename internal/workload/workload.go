@@ -175,14 +175,8 @@ func IsServer(node *corev1.Node) bool {
 
 // ControlPlanePods lists the static pods of all servers.
 func (c *Cluster) ControlPlanePods(ctx context.Context) ([]corev1.Pod, error) {
-	ctx, cancel := ForCalls(ctx, 1)
-	defer cancel()
-	list := &corev1.PodList{}
-	err := c.client.List(ctx, list, client.InNamespace(SystemNamespace), client.MatchingLabelsSelector{Selector: ServerPods()})
-	if err != nil {
-		return nil, fmt.Errorf("failed to list control-plane pods in %s: %w", SystemNamespace, err)
-	}
-	return list.Items, nil
+	list, err := c.systemPods(ctx, client.MatchingLabelsSelector{Selector: ServerPods()})
+	return list.Items, err
 }
 
 // mostStaticPods is enough for five servers and 20 workers. Beyond that, the pods of workers cost more than a request for
@@ -192,15 +186,19 @@ const mostStaticPods = 50
 // AllStaticPods lists the static pods of all servers, and the kube-proxy of all Nodes. If the cluster has too many of
 // them, the list is not complete, and must not be used.
 func (c *Cluster) AllStaticPods(ctx context.Context) (pods []corev1.Pod, complete bool, err error) {
+	selector := staticPods(slices.Concat(serverComponents, []string{KubeProxy})...)
+	list, err := c.systemPods(ctx, client.MatchingLabelsSelector{Selector: selector}, client.Limit(mostStaticPods))
+	return list.Items, err == nil && list.Continue == "", err
+}
+
+func (c *Cluster) systemPods(ctx context.Context, options ...client.ListOption) (corev1.PodList, error) {
 	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
-	list := &corev1.PodList{}
-	selector := staticPods(slices.Concat(serverComponents, []string{KubeProxy})...)
-	err = c.client.List(ctx, list, client.InNamespace(SystemNamespace), client.MatchingLabelsSelector{Selector: selector}, client.Limit(mostStaticPods))
-	if err != nil {
-		return nil, false, fmt.Errorf("failed to list control-plane pods in %s: %w", SystemNamespace, err)
+	var list corev1.PodList
+	if err := c.client.List(ctx, &list, append(options, client.InNamespace(SystemNamespace))...); err != nil {
+		return corev1.PodList{}, fmt.Errorf("failed to list control-plane pods in %s: %w", SystemNamespace, err)
 	}
-	return list.Items, list.Continue == "", nil
+	return list, nil
 }
 
 // KubeProxyPod returns the static pod of kube-proxy on a Node, nil for none. No label separates the pods of servers from

@@ -60,6 +60,7 @@ func Read(ctx context.Context, c Members, servers []Server, now func() time.Time
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// An observation has time for one dial timeout, so the released servers are asked meanwhile.
 	ofReleased := make(chan []answer, 1)
 	go func() { ofReleased <- statusOfAll(ctx, c, released) }()
 	answers := statusOfAll(ctx, c, staying)
