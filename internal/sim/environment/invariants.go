@@ -191,7 +191,8 @@ func (r Assumptions) StepBreach(st Step, before, after *World) string {
 			return "I2: the removal that Drover requested from RKE2 costs the quorum"
 		}
 	}
-	return cmp.Or(lossBreach(after, !st.Progress() || r.HooksGetLost), before.rotationStepBreach(st, after))
+	followsFault := !st.Progress() || before.firstServerFailed()
+	return cmp.Or(lossBreach(after, followsFault || r.HooksGetLost), before.rotationStepBreach(st, after))
 }
 
 // AwaitsOperator reports whether an operator has to act, although every server
@@ -296,7 +297,18 @@ func (r Assumptions) CanRecover(w *World) bool {
 	for i := range back.Servers {
 		back.Servers[i].Task = NoTask
 	}
-	return w.operationRecovers() || back.keepsQuorum() || w.WholeDeleted || !w.Initialized
+	isStarting := !w.Initialized && !w.firstServerFailed()
+	return w.operationRecovers() || back.keepsQuorum() || w.WholeDeleted || isStarting
+}
+
+// firstServerFailed reports whether a fault has hit the first server after its Node has registered, and before Drover has
+// seen its API server. The server may have data, so Drover waits for an operator, as after a loss of quorum.
+func (w *World) firstServerFailed() bool {
+	hasFailed := func(s Server) bool {
+		hasRegistered := s.Machine != NoMachine && s.NodeRef && !s.released()
+		return hasRegistered && (s.needsRepair() || s.stopsSoon())
+	}
+	return !w.Initialized && slices.ContainsFunc(w.Servers[:], hasFailed)
 }
 
 // awaitsRemediation reports whether a server has failed, and Drover replaces it only on request: its host exists, and

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"flag"
+	"fmt"
 	"runtime"
 	"slices"
 	"testing"
@@ -79,6 +80,13 @@ func TestEveryState(t *testing.T) {
 		"first server":                                     {Start: environment.Start{Servers: 3, Surge: 1, Empty: true}, Assumptions: environment.Assumptions{Restarts: true}, ReadFailures: true},
 	} {
 		t.Run(name, func(t *testing.T) { mustHold(t, o) })
+	}
+}
+
+func TestAnyFaultInTheFirstServer(t *testing.T) {
+	for fault := range environment.EtcdReset {
+		start := environment.Start{Servers: 1, Surge: 1, Empty: true, ClientPorts: true, Budget: environment.BudgetOf(fault)}
+		t.Run(fmt.Sprint(fault), func(t *testing.T) { mustHold(t, Options{Start: start}) })
 	}
 }
 
