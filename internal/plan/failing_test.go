@@ -51,7 +51,7 @@ func TestSecondFailureWhileLeaving(t *testing.T) {
 // off the list no other one is removed.
 func TestOneRemovalAtATime(t *testing.T) {
 	asked := machine(2, func(m *model.Machine) {
-		m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, time.Second
+		m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, time.Second/2
 	})
 	askedLongAgo := machine(2, func(m *model.Machine) {
 		m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, time.Hour

@@ -33,7 +33,7 @@ func TestJoinerIsLetInFirst(t *testing.T) {
 		{
 			name: "not while RKE2 removes another member, which would be lost, too",
 			given: joiner(3, time.Minute, machine(2, func(m *model.Machine) {
-				m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, time.Second
+				m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, time.Second/2
 			})),
 			rule: "wait_for_join_before_release", blames: "node-cp-2",
 		},

@@ -166,13 +166,13 @@ func TestAfterTheDrain(t *testing.T) {
 			action: model.RequestMemberRemoval{Machine: "cp-2", Member: 2}, rule: "remove_member_safely",
 		},
 		{
-			name:  "RKE2 gets two seconds",
-			given: healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), silent(2), asked(time.Second)),
+			name:  "RKE2 gets a second",
+			given: healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), silent(2), asked(time.Second/2)),
 			rule:  "remove_member_safely", blames: "node-cp-2",
 		},
 		{
 			name:  "then another voter is called",
-			given: healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), asked(2*time.Second)), action: remove,
+			given: healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), asked(time.Second)), action: remove,
 		},
 		{
 			name:  "2→1 never goes by annotation",
@@ -180,7 +180,7 @@ func TestAfterTheDrain(t *testing.T) {
 		},
 		{
 			name:  "2→1 does not wait for an annotation of others",
-			given: healthy(2, replicas(1), deleting(2, model.PhaseWaitingForPreTerm), asked(time.Second)), action: remove,
+			given: healthy(2, replicas(1), deleting(2, model.PhaseWaitingForPreTerm), asked(time.Second/2)), action: remove,
 		},
 		{
 			name: "Node gone: another voter is called",

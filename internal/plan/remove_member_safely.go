@@ -12,7 +12,7 @@ import (
 // usually needs less than a second. RKE2 does not remove the member for up to 45
 // seconds if the leaving server runs the removal controller and stops etcd first,
 // or if the server that ran the controller has just left.
-const RemovalTimeout = 2 * time.Second
+const RemovalTimeout = time.Second
 
 // RemoveMemberSafely is the name of the rule below.
 const RemoveMemberSafely = "remove_member_safely"
@@ -55,7 +55,7 @@ var removeMemberSafely = Rule{
 				Machine:  m.Name,
 				Message:  fmt.Sprintf("Machine %s waits for RKE2 to remove etcd member %s; after %s the member is removed through another voter", m.Name, member.Label(), RemovalTimeout),
 				Blockers: []model.Blocker{v.removalBlocker(m)},
-				Recheck:  soon,
+				Recheck:  min(soon, RemovalTimeout-node.RemovalRequestedFor),
 			})
 		}
 		return do(model.RemoveMember{Member: member.ID, Precondition: model.Drained, Name: member.Label(), Machine: m.Name})

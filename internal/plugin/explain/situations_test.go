@@ -206,7 +206,7 @@ var usualSituations = map[string]func() *Input{
 	"RKE2 removes the member": func() *Input {
 		in := rolling()
 		m := in.deleted("cp-a", model.PhaseWaitingForPreTerm, ago(8*time.Second), "")
-		m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, time.Second
+		m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, time.Second/2
 		in.member("cp-a").Leader, in.member("cp-d").Leader = false, true
 		return in
 	},
