@@ -17,7 +17,8 @@ KUBE_LDFLAGS := -s -w $(foreach p,k8s.io/component-base/version k8s.io/client-go
 PROGRESS := scripts/progress.sh
 # By default, a compiler spends a third of its time on garbage collection. The lab's processes must not inherit this.
 FOR_COMPILERS := env GOGC=400 GOMEMLIMIT=2GiB
-GO := $(FOR_COMPILERS) go
+# Thousands of small packages compile faster in one single-threaded process for each processor.
+GO = $(FOR_COMPILERS) GOGC=1000 GOMAXPROCS=1 GOFLAGS="$(GOFLAGS) -p=$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" go
 export KUBEBUILDER_ASSETS := $(BIN)/envtest
 # A busy computer needs more than the 20 seconds that envtest allows an API server, and the one second of Gomega.
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT := 5m
@@ -290,6 +291,7 @@ fuzz: ## Convert arbitrary objects between the API versions and render arbitrary
 explore: ## Walk all states of larger control planes than the tests do, and write the table in docs/explored.md
 	go test -vet=off -count=1 ./test/sim/workers -more-faults=1
 	go test -vet=off -count=1 ./test/sim/remediations -more-edits=1
+	go test -vet=off -count=1 -timeout 60m ./test/sim/waves -run '^TestLongerRuns$$' -long
 	go test -vet=off -count=1 -timeout 60m ./internal/sim/explorer -run '^TestAnyTwoFaults$$' -pair-servers=2
 	go run ./cmd/kubectl-drover simulate --set --write docs/explored.md
 
