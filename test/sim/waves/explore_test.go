@@ -1,12 +1,12 @@
 package waves
 
 import (
+	"flag"
 	"maps"
 	"testing"
 	"time"
 
 	"github.com/drover-project/drover/internal/wave"
-	"github.com/drover-project/drover/test/need"
 )
 
 var (
@@ -71,8 +71,12 @@ func hold(t *testing.T, runs map[string]Options) {
 
 func TestTwoWaves(t *testing.T) { hold(t, runs) }
 
+var long = flag.Bool("long", false, "Run TestLongerRuns, which takes minutes.")
+
 func TestLongerRuns(t *testing.T) {
-	need.Time(t)
+	if !*long {
+		t.Skip("`make explore` runs this test")
+	}
 	hold(t, longRuns)
 }
 

@@ -12,7 +12,6 @@ import (
 var PatchThree = harness.Scenario{
 	Name:    "patch-three",
 	Purpose: "Three servers get a patch release, a setting and a file in place, one after the other and with one restart each.",
-	Short:   true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := changes.StartInPlace(ctx, r, harness.Spec{Name: "three", Servers: 3, MaxSurge: 1, InPlace: changes.RequireInPlace}, 0)
 		checkCordon, state := cordon(ctx, c.Cluster), changes.HostState{Version: harness.VersionNew, Setting: 1}
