@@ -45,6 +45,10 @@ type answer struct {
 	err    error
 }
 
+// headStart is the time for the staying servers to show that no released server has a member. After that, the released
+// servers are asked meanwhile, because an observation has time for only one dial timeout.
+const headStart = time.Second
+
 // Read requests the status of all servers simultaneously, and then the member
 // list from one voter. Failures become unknown facts.
 func Read(ctx context.Context, c Members, servers []Server, now func() time.Time) Membership {
@@ -60,15 +64,19 @@ func Read(ctx context.Context, c Members, servers []Server, now func() time.Time
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// An observation has time for one dial timeout, so the released servers are asked meanwhile.
 	ofReleased := make(chan []answer, 1)
-	go func() { ofReleased <- statusOfAll(ctx, c, released) }()
+	askReleased := func() { ofReleased <- statusOfAll(ctx, c, released) }
+	timer := time.AfterFunc(headStart, askReleased)
+	defer timer.Stop()
 	answers := statusOfAll(ctx, c, staying)
 	if len(released) > 0 {
-		// A server whose member was removed may neither answer nor refuse, until its host is gone.
+		// A server whose member was removed may neither answer nor refuse, and gRPC would dial it again and again.
 		if list, complete := listOfOnly(ctx, c, answers); complete {
 			return combine(list, servers, answers, now())
 		}
+	}
+	if timer.Stop() {
+		askReleased()
 	}
 	answers = append(answers, <-ofReleased...)
 	list, err := readList(ctx, c, answers)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -55,7 +56,10 @@ func TestDepartedServersAreNotAsked(t *testing.T) {
 }
 
 // slowSecond is a recorder with a second member on n2, which answers only after some time.
-type slowSecond struct{ recorder }
+type slowSecond struct {
+	recorder
+	isAsked atomic.Bool
+}
 
 const slowness = 9 * time.Second
 
@@ -63,6 +67,7 @@ func (s *slowSecond) Status(ctx context.Context, node string) (etcd.Status, erro
 	if node != "n2" {
 		return s.recorder.Status(ctx, node)
 	}
+	s.isAsked.Store(true)
 	select {
 	case <-time.After(slowness):
 		return etcd.Status{ID: 2, Leader: 1, Term: 1}, nil
@@ -71,7 +76,7 @@ func (s *slowSecond) Status(ctx context.Context, node string) (etcd.Status, erro
 	}
 }
 
-func TestAReleasedServerIsAwaitedOnlyIfItHasAMember(t *testing.T) {
+func TestAReleasedServerIsAskedOnlyIfItHasAMember(t *testing.T) {
 	first, second := etcd.Member{ID: 1, Name: "n1-0a1b2c3d"}, etcd.Member{ID: 2, Name: "n2-0a1b2c3d"}
 	for name, c := range map[string]struct {
 		members  []etcd.Member
@@ -83,13 +88,17 @@ func TestAReleasedServerIsAwaitedOnlyIfItHasAMember(t *testing.T) {
 		"not released":         {members: []etcd.Member{first}, wait: slowness},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			began := time.Now()
-			read := Read(t.Context(), &slowSecond{recorder{members: c.members}}, []Server{
+			began, cluster := time.Now(), &slowSecond{recorder: recorder{members: c.members}}
+			read := Read(t.Context(), cluster, []Server{
 				{Machine: "m1", Node: "n1", MemberName: first.Name},
 				{Machine: "m2", Node: "n2", MemberName: second.Name, HostDeletionPending: c.released},
 			}, time.Now)
 			if waited := time.Since(began); waited != c.wait || len(read.Members.Value) != len(c.members) {
 				t.Errorf("%s: %+v after %s", name, read.Members, waited)
+			}
+			time.Sleep(slowness)
+			if isAsked := cluster.isAsked.Load(); isAsked != (c.wait > 0) {
+				t.Errorf("%s: the server was asked: %t", name, isAsked)
 			}
 			for _, m := range read.Members.Value {
 				if !m.Answers.Known || !m.Answers.Value {
@@ -98,6 +107,24 @@ func TestAReleasedServerIsAwaitedOnlyIfItHasAMember(t *testing.T) {
 			}
 		})
 	}
+}
+
+// silent is an etcd whose members use up the time for a dial.
+type silent struct{ recorder }
+
+func (*silent) Status(context.Context, string) (etcd.Status, error) {
+	time.Sleep(slowness)
+	return etcd.Status{}, context.DeadlineExceeded
+}
+
+func TestSilentServersCostOneTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		Read(t.Context(), &silent{}, []Server{{Machine: "m1", Node: "n1"}, {Machine: "m2", Node: "n2", HostDeletionPending: true}}, time.Now)
+		if waited := time.Since(began); waited != slowness+headStart {
+			t.Errorf("waited for %s", waited)
+		}
+	})
 }
 
 // Cluster API finds the Node of a Machine some time after the server has joined.
