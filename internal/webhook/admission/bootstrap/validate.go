@@ -22,7 +22,7 @@ func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace bool) finding
 	}
 	found := check(object)
 	found.WarnAboutKeys(keys.OfConfig(object))
-	if stored == nil {
+	if stored == nil || len(found.Errors) == 0 {
 		return found
 	}
 	return found.Ratchet(check(stored))
