@@ -6,8 +6,11 @@ export CGO_ENABLED := 0
 # The code of other projects compiles a quarter faster without inlining and without information for debuggers. Releases
 # and benchmarks use neither flag, and `make EXTRA_GOFLAGS=` turns them off.
 EXTRA_GOFLAGS ?= '-gcflags=all=-l -dwarf=false' -gcflags=std=-dwarf=false -gcflags=github.com/drover-project/...=-dwarf=false
+# Go runs a compiler on each processor. By default, each one spends over a third of its time on garbage collection and on
+# threads that have no processor. The results are the same with these settings.
+FOR_COMPILERS := '-toolexec=env GOGC=1000 GOMEMLIMIT=2GiB GOMAXPROCS=1'
 # Without the state of the work tree in it, the same source gives the same binary.
-export GOFLAGS = $(strip -buildvcs=false $(EXTRA_GOFLAGS))
+export GOFLAGS = $(strip -buildvcs=false $(FOR_COMPILERS) $(EXTRA_GOFLAGS))
 
 BIN := $(CURDIR)/bin
 KUBE_VERSION := v1.36.3
@@ -15,10 +18,6 @@ KUBE_VERSION := v1.36.3
 KUBE_LDFLAGS := -s -w $(foreach p,k8s.io/component-base/version k8s.io/client-go/pkg/version,\
 	-X $(p).gitVersion=$(KUBE_VERSION) -X $(p).gitMajor=1 -X $(p).gitMinor=36 -X $(p).gitCommit=lab -X $(p).gitTreeState=clean -X $(p).buildDate=2026-01-01T00:00:00Z)
 PROGRESS := scripts/progress.sh
-# By default, a compiler spends a third of its time on garbage collection. The lab's processes must not inherit this.
-FOR_COMPILERS := env GOGC=400 GOMEMLIMIT=2GiB
-# Thousands of small packages compile faster in one single-threaded process for each processor.
-GO = $(FOR_COMPILERS) GOGC=1000 GOMAXPROCS=1 GOFLAGS="$(GOFLAGS) -p=$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" go
 export KUBEBUILDER_ASSETS := $(BIN)/envtest
 # A busy computer needs more than the 20 seconds that envtest allows an API server, and the one second of Gomega.
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT := 5m
@@ -37,7 +36,7 @@ demo: laboratory ## Upgrade a three-server cluster in the lab, with live progres
 .PHONY: test
 test: ## Run the quick tests, which need no cluster, and list what they leave out
 	@scripts/prerequisites.sh --without-laboratory
-	@$(FOR_COMPILERS) scripts/quick-test.sh $(BIN)/left-out.txt $(TEST_FLAGS)
+	@scripts/quick-test.sh $(BIN)/left-out.txt $(TEST_FLAGS)
 	@$(LIST_SKIPPED)
 
 ##@ Building
@@ -50,7 +49,7 @@ build: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository metal3 ## Build 
 
 .PHONY: drover
 drover: ## Build the manager
-	@$(PROGRESS) "building bin/drover" $(GO) build -o $(BIN)/drover ./cmd/drover
+	@$(PROGRESS) "building bin/drover" go build -o $(BIN)/drover ./cmd/drover
 
 # The commit or tag from which the scenario manager-upgraded starts.
 EARLIER ?= f8f0bc6
@@ -62,15 +61,15 @@ earlier-drover: ## Build an earlier Drover from the git history, for the scenari
 # Another build of the same code, for `lab soak --manager`.
 .PHONY: drover-next
 drover-next: drover
-	@$(PROGRESS) "building bin/drover-next" $(GO) build -ldflags '-s -w' -o $(BIN)/drover-next ./cmd/drover
+	@$(PROGRESS) "building bin/drover-next" go build -ldflags '-s -w' -o $(BIN)/drover-next ./cmd/drover
 
 .PHONY: kubectl-drover
 kubectl-drover: ## Build the plugin for kubectl
-	@$(PROGRESS) "building bin/kubectl-drover" $(GO) build -o $(BIN)/kubectl-drover ./cmd/kubectl-drover
+	@$(PROGRESS) "building bin/kubectl-drover" go build -o $(BIN)/kubectl-drover ./cmd/kubectl-drover
 
 .PHONY: lab
 lab: ## Build only the command bin/lab; to start a lab, run `make laboratory` instead
-	@$(PROGRESS) "building bin/lab" $(GO) -C lab build -o $(BIN)/lab ./cmd/lab
+	@$(PROGRESS) "building bin/lab" go -C lab build -o $(BIN)/lab ./cmd/lab
 
 # The laboratory builds k3s from a copy, in which a few packages are replaced.
 $(BIN)/k3s/go.mod: scripts/k3s.sh lab/go.mod $(wildcard lab/k3s/*/*.go lab/k3s/*/*/*.go)
@@ -82,7 +81,7 @@ generate lab providers repository $(addprefix $(BIN)/,capi-core clusterctl kubea
 # The heavy parts are built once; they change only with their versions.
 $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.go lab/internal/rke2/*.go lab/internal/ownrelease/*.go)
 	@$(PROGRESS) "building bin/kube: etcd, Kubernetes $(KUBE_VERSION), k3s" \
-		$(GO) -C lab build -ldflags '$(KUBE_LDFLAGS)' -o $@ ./cmd/kube
+		go -C lab build -ldflags '$(KUBE_LDFLAGS)' -o $@ ./cmd/kube
 
 # Another release of Cluster API's core for the laboratory, as a version of its Go module. Default: that of lab/go.mod.
 CAPI_VERSION ?=
@@ -106,17 +105,17 @@ providers repository: $(CAPI_MODULE)/go.mod
 
 $(BIN)/capi-core: $(CAPI_MODULE)/go.mod lab/go.sum $(BIN)/capi-version
 	@$(FIND_CAPI) && $(PROGRESS) "building bin/capi-core: Cluster API's core manager $(CAPI_VERSION)" \
-		$(GO) -C $(CAPI_MODULE) build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api$${core#$$capi} && touch $@
+		go -C $(CAPI_MODULE) build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api$${core#$$capi} && touch $@
 
 $(BIN)/clusterctl: lab/go.mod lab/go.sum
-	@$(PROGRESS) "building bin/clusterctl" $(GO) -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/cmd/clusterctl
+	@$(PROGRESS) "building bin/clusterctl" go -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/cmd/clusterctl
 
 # The S3 service of the laboratory has a module of its own: it shares nothing with the rest.
 $(BIN)/versitygw: tools/s3/go.mod tools/s3/go.sum
-	@$(PROGRESS) "building bin/versitygw: an S3 service" $(GO) -C tools/s3 build -ldflags '-s -w' -o $@ github.com/versity/versitygw/cmd/versitygw
+	@$(PROGRESS) "building bin/versitygw: an S3 service" go -C tools/s3 build -ldflags '-s -w' -o $@ github.com/versity/versitygw/cmd/versitygw
 
 $(BIN)/capm3: tools/metal3/go.mod tools/metal3/go.sum
-	@$(PROGRESS) "building bin/capm3: Metal3's provider" $(GO) -C tools/metal3 build -ldflags '-s -w' -o $@ github.com/metal3-io/cluster-api-provider-metal3
+	@$(PROGRESS) "building bin/capm3: Metal3's provider" go -C tools/metal3 build -ldflags '-s -w' -o $@ github.com/metal3-io/cluster-api-provider-metal3
 
 .PHONY: metal3
 metal3: $(BIN)/capm3 $(BIN)/kustomize
@@ -182,10 +181,10 @@ generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRD
 	go -C lab test -vet=off ./internal/scenario -run '^TestReference$$' -rewrite
 
 $(BIN)/crd-ref-docs: tools/go.mod tools/go.sum
-	@$(PROGRESS) "building bin/crd-ref-docs" $(GO) -C tools build -o $@ github.com/elastic/crd-ref-docs
+	@$(PROGRESS) "building bin/crd-ref-docs" go -C tools build -o $@ github.com/elastic/crd-ref-docs
 
 $(BIN)/controller-gen: tools/go.mod tools/go.sum
-	@$(PROGRESS) "building bin/controller-gen" $(GO) -C tools build -o $@ sigs.k8s.io/controller-tools/cmd/controller-gen
+	@$(PROGRESS) "building bin/controller-gen" go -C tools build -o $@ sigs.k8s.io/controller-tools/cmd/controller-gen
 
 # A cache of its own: golangci-lint keeps findings with the path they were made at, and cannot judge those of another
 # checkout that has gone.
@@ -215,7 +214,7 @@ shellcheck:
 	git ls-files -z '*.sh' | xargs -0 shellcheck .ci/run
 
 $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
-	@$(PROGRESS) "building bin/golangci-lint" $(GO) -C tools/lint build -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+	@$(PROGRESS) "building bin/golangci-lint" go -C tools/lint build -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 # The linters include vet, which would read every imported package once more. Many tests wait for an API server, so
 # more packages run at a time than a small computer has processors. A slow computer fails no test.
@@ -255,10 +254,10 @@ recipes-test: envtest drover $(addprefix $(BIN)/,capi-operator clusterctl kustom
 	DROVER_TEST_SKIPPED= go test -tags recipes -exec $(CURDIR)/scripts/loopback-only.sh -p 1 -count=1 -timeout 60m -v -run '^TestRecipe' ./test/gitops ./test/release
 
 $(BIN)/capi-operator: tools/installers/go.mod tools/installers/go.sum
-	@$(PROGRESS) "building bin/capi-operator" $(GO) -C tools/installers build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api-operator/cmd
+	@$(PROGRESS) "building bin/capi-operator" go -C tools/installers build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api-operator/cmd
 
 $(BIN)/kustomize-controller: tools/installers/go.mod tools/installers/go.sum
-	@$(PROGRESS) "building bin/kustomize-controller" $(GO) -C tools/installers build -ldflags '-s -w' -o $@ github.com/fluxcd/kustomize-controller
+	@$(PROGRESS) "building bin/kustomize-controller" go -C tools/installers build -ldflags '-s -w' -o $@ github.com/fluxcd/kustomize-controller
 
 # Default: all of them. A pattern for `go test -run`.
 HOST_TESTS ?=
@@ -276,7 +275,7 @@ host-image:
 # Fills the build cache while debootstrap keeps only one processor busy.
 .PHONY: host-programs
 host-programs:
-	@$(PROGRESS) "compiling the tests of the host" $(GO) build -tags host ./test/host/... ./internal/render
+	@$(PROGRESS) "compiling the tests of the host" go build -tags host ./test/host/... ./internal/render
 
 # How long each kind is looked at.
 FUZZTIME ?= 60s
@@ -337,7 +336,7 @@ SPECS ?=
 
 .PHONY: conformance
 conformance: laboratory repository ## Run Cluster API's own end-to-end specs in the lab; SPECS="a b" runs those
-	@$(PROGRESS) "building bin/conformance" $(GO) -C lab build -ldflags '-s -w' -o $(BIN)/conformance ./conformance
+	@$(PROGRESS) "building bin/conformance" go -C lab build -ldflags '-s -w' -o $(BIN)/conformance ./conformance
 	$(BIN)/conformance $(SPECS)
 
 # Flags of bin/bench, such as BENCH="--clusters=200 --compare=drover".
@@ -357,14 +356,14 @@ bench: laboratory $(BIN)/kustomize $(BIN)/kubeadm-bootstrap $(BIN)/kubeadm-contr
 		install -m 644 config/webhook/$$kind/manifests.yaml $$rke2/webhooks/ && \
 		install -m 644 lab/providers/rke2-$$kind/provider.yaml $$rke2/ || exit 1; \
 	done
-	@$(PROGRESS) "building bin/bench" $(GO) -C lab build -ldflags '-s -w' -o $(BIN)/bench ./cmd/bench
+	@$(PROGRESS) "building bin/bench" go -C lab build -ldflags '-s -w' -o $(BIN)/bench ./cmd/bench
 	$(BIN)/bench $(BENCH)
 
 $(BIN)/kubeadm-bootstrap: lab/go.mod lab/go.sum
-	@$(PROGRESS) "building bin/kubeadm-bootstrap" $(GO) -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/bootstrap/kubeadm
+	@$(PROGRESS) "building bin/kubeadm-bootstrap" go -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/bootstrap/kubeadm
 
 $(BIN)/kubeadm-control-plane: lab/go.mod lab/go.sum
-	@$(PROGRESS) "building bin/kubeadm-control-plane" $(GO) -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/controlplane/kubeadm
+	@$(PROGRESS) "building bin/kubeadm-control-plane" go -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/controlplane/kubeadm
 
 ##@ Documentation
 
