@@ -306,7 +306,8 @@ func (r Assumptions) CanRecover(w *World) bool {
 func (w *World) firstServerFailed() bool {
 	hasFailed := func(s Server) bool {
 		hasRegistered := s.Machine != NoMachine && s.NodeRef && !s.released()
-		return hasRegistered && (s.needsRepair() || s.stopsSoon())
+		stoppedByDrover := s.removalRequested() && !s.nodeTerminating() && !s.nodeGone()
+		return hasRegistered && !stoppedByDrover && (s.needsRepair() || s.stopsSoon())
 	}
 	return !w.Initialized && slices.ContainsFunc(w.Servers[:], hasFailed)
 }
