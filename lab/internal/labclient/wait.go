@@ -71,7 +71,7 @@ func counts(what string, desired, replicas, available, upToDate *int32) []string
 	if ptr.Deref(replicas, 0) == want && ptr.Deref(available, 0) == want && ptr.Deref(upToDate, 0) == want {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s: %d wanted, %d exist, %d available, %d up to date",
+	return []string{fmt.Sprintf("%s: %d desired, %d current, %d available, %d up-to-date",
 		what, want, ptr.Deref(replicas, 0), ptr.Deref(available, 0), ptr.Deref(upToDate, 0))}
 }
 

@@ -34,11 +34,11 @@ func TestMissing(t *testing.T) {
 		},
 		"rolling": {
 			condition(metav1.ConditionTrue, "", 2), servers(3, 4, 3, 1), nil,
-			"servers: 3 wanted, 4 exist, 3 available, 1 up to date",
+			"servers: 3 desired, 4 current, 3 available, 1 up-to-date",
 		},
 		"workers missing": {
 			condition(metav1.ConditionTrue, "", 2), servers(1, 1, 1, 1), &clusterv1.WorkersStatus{DesiredReplicas: ptr.To[int32](1)},
-			"workers: 1 wanted, 0 exist, 0 available, 0 up to date",
+			"workers: 1 desired, 0 current, 0 available, 0 up-to-date",
 		},
 		"complete": {condition(metav1.ConditionTrue, "", 2), servers(3, 3, 3, 3), &clusterv1.WorkersStatus{}, ""},
 	} {

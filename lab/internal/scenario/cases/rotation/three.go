@@ -15,7 +15,7 @@ var Three = harness.Scenario{
 	Play:    playPlainRotation(threeServers),
 }
 
-// One is the scenario rotate-one. Of the short scenarios, patch-three restarts three servers.
+// One is the scenario rotate-one.
 var One = harness.Scenario{
 	Name:    "rotate-one",
 	Purpose: "One server and a worker get new certificates, once and without faults.",
