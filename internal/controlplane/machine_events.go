@@ -74,7 +74,7 @@ func (r *Reconciler) machineEventsForUpkeep() handler.Funcs {
 }
 
 // machineIsGone also tells a control plane about Machines that it does not control: its deletion waits for the workers,
-// and new servers wait for the servers of another controller.
+// and a first or restored server waits for the servers of another controller.
 func (r *Reconciler) machineIsGone(ctx context.Context, e event.DeleteEvent, q queue) {
 	enqueue(q, append(ownersOf(e.Object), r.ofLabel(ctx, e.Object)...))
 }
