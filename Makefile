@@ -290,7 +290,7 @@ fuzz: ## Convert arbitrary objects between the API versions and render arbitrary
 explore: ## Walk all states of larger control planes than the tests do, and write the table in docs/explored.md
 	go test -vet=off -count=1 ./test/sim/workers -more-faults=1
 	go test -vet=off -count=1 ./test/sim/remediations -more-edits=1
-	go test -vet=off -count=1 -timeout 60m ./test/sim/waves -run '^TestLongerRuns$$' -long
+	go test -vet=off -count=1 -timeout 60m ./test/sim/waves -run '^TestWaves$$' -long
 	go test -vet=off -count=1 -timeout 60m ./internal/sim/explorer -run '^TestAnyTwoFaults$$' -pair-servers=2
 	go run ./cmd/kubectl-drover simulate --set --write docs/explored.md
 

@@ -69,15 +69,13 @@ func hold(t *testing.T, runs map[string]Options) {
 	}
 }
 
-func TestTwoWaves(t *testing.T) { hold(t, runs) }
+var long = flag.Bool("long", false, "Add the runs that take minutes, as `make explore` does.")
 
-var long = flag.Bool("long", false, "Run TestLongerRuns, which takes minutes.")
-
-func TestLongerRuns(t *testing.T) {
-	if !*long {
-		t.Skip("`make explore` runs this test")
+func TestWaves(t *testing.T) {
+	hold(t, runs)
+	if *long {
+		hold(t, longRuns)
 	}
-	hold(t, longRuns)
 }
 
 func inFields(change func(*wave.Field)) Manager {
