@@ -34,7 +34,8 @@ func (r *reader) step() check.Admission {
 
 // added returns the findings that are not in before.
 func added(after, before finding.List) check.Admission {
-	found := after.Ratchet(before).Since(before.Ratchet(before))
+	stored := func() finding.List { return before }
+	found := after.Ratchet(stored).Since(before.Ratchet(stored))
 	out := check.Admission{Warnings: found.Warnings}
 	for _, err := range found.Errors {
 		out.Errors = append(out.Errors, err.Error())

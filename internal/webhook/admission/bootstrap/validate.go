@@ -22,10 +22,10 @@ func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace bool) finding
 	}
 	found := check(object)
 	found.WarnAboutKeys(keys.OfConfig(object))
-	if stored == nil || len(found.Errors) == 0 {
+	if stored == nil {
 		return found
 	}
-	return found.Ratchet(check(stored))
+	return found.Ratchet(func() finding.List { return check(stored) })
 }
 
 // Template validates an RKE2ConfigTemplate, like Config. Templates are mutable,
@@ -45,7 +45,7 @@ func Template(stored, object *bootstrapv1.RKE2ConfigTemplate, crossNamespace boo
 	if stored == nil {
 		return found
 	}
-	return found.Ratchet(check(stored))
+	return found.Ratchet(func() finding.List { return check(stored) })
 }
 
 // IsConstant reports whether a node name contains no cloud-init variable, and is

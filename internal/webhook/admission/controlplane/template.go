@@ -20,7 +20,7 @@ func ValidateTemplate(stored, object *controlplanev1.RKE2ControlPlaneTemplate, c
 	if stored == nil {
 		return found
 	}
-	found = found.Ratchet(checkTemplate(stored, crossNamespace))
+	found = found.Ratchet(func() finding.List { return checkTemplate(stored, crossNamespace) })
 	path := field.NewPath("spec", "template", "spec")
 	if !apiequality.Semantic.DeepEqual(stored.Spec.Template.Spec, object.Spec.Template.Spec) {
 		found.Warn(path, "the change immediately applies to all Clusters whose ClusterClass uses this template: "+

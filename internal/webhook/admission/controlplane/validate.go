@@ -23,7 +23,7 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 		found.Add(OfRelease(nil, object))
 		return found
 	}
-	found = found.Ratchet(check(stored, crossNamespace))
+	found = found.Ratchet(func() finding.List { return check(stored, crossNamespace) })
 	changeOfVersion(&found, stored, object)
 	found.Add(OfRelease(stored, object))
 	changeInAirGap(&found, stored, object)

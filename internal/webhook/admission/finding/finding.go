@@ -45,10 +45,13 @@ func (l *List) Add(other List) {
 
 // Ratchet converts errors that already apply to the stored object into warnings,
 // because the rule may be newer than the object, and the other fields must
-// remain changeable. before contains the findings about the stored object.
-func (l List) Ratchet(before List) List {
+// remain changeable. checkStored is only called if there is an error.
+func (l List) Ratchet(checkStored func() List) List {
+	if len(l.Errors) == 0 {
+		return l
+	}
 	known := map[string]int{}
-	for _, err := range before.Errors {
+	for _, err := range checkStored().Errors {
 		known[identity(err)]++
 	}
 	out := List{Warnings: l.Warnings}

@@ -33,7 +33,7 @@ func TestRatchet(t *testing.T) {
 		"warnings of before are no": {finding.List{Warnings: []string{"w"}}, finding.List{Warnings: []string{"w"}}, 0, 1},
 	} {
 		t.Run(title, func(t *testing.T) {
-			got := c.now.Ratchet(c.before)
+			got := c.now.Ratchet(func() finding.List { return c.before })
 			if len(got.Errors) != c.errors || len(got.Warnings) != c.warnings {
 				t.Errorf("got %d errors and %d warnings, want %d and %d: %+v", len(got.Errors), len(got.Warnings), c.errors, c.warnings, got)
 			}
@@ -41,10 +41,22 @@ func TestRatchet(t *testing.T) {
 	}
 }
 
+// A check renders the bootstrap data, which is most of the cost of an update.
+func TestAValidObjectNeedsNoCheckOfTheStoredOne(t *testing.T) {
+	valid := finding.List{Warnings: []string{"w"}}
+	got := valid.Ratchet(func() finding.List {
+		t.Error("the stored object was checked")
+		return finding.List{}
+	})
+	if !slices.Equal(got.Warnings, valid.Warnings) {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestWarningsOfRatchetAndSoftenNameTheFault(t *testing.T) {
 	list := errors(at(field.NewPath("spec", "name"), "a"))
 	want := []string{`accepted because the stored object has the same error: spec.name: Invalid value: "a": set it to b`}
-	if got := list.Ratchet(list).Warnings; !slices.Equal(got, want) {
+	if got := list.Ratchet(func() finding.List { return list }).Warnings; !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
 	want = []string{`because: spec.name: Invalid value: "a": set it to b`}
