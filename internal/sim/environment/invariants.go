@@ -185,14 +185,17 @@ func (r Assumptions) StepBreach(st Step, before, after *World) string {
 	removesMember := st.Kind == StaticPodsStop || st.Kind == RKE2RemovesMember
 	needsQuorum := !before.WholeDeleted && !before.Operation.replacesData()
 	if removesMember && needsQuorum && !r.HooksGetLost {
-		s := before.Servers[st.Server]
-		byUs := s.Removal != NotRequested && !s.nodeTerminating()
-		if byUs && before.Quorum() && !after.Quorum() {
+		if before.Servers[st.Server].stoppedByDrover() && before.Quorum() && !after.Quorum() {
 			return "I2: the removal that Drover requested from RKE2 costs the quorum"
 		}
 	}
 	followsFault := !st.Progress() || before.firstServerFailed()
 	return cmp.Or(lossBreach(after, followsFault || r.HooksGetLost), before.rotationStepBreach(st, after))
+}
+
+// stoppedByDrover reports whether RKE2 stops a server at Drover's request, and not because a user deletes the Node.
+func (s *Server) stoppedByDrover() bool {
+	return s.Removal != NotRequested && !s.nodeTerminating()
 }
 
 // AwaitsOperator reports whether an operator has to act, although every server
@@ -306,8 +309,8 @@ func (r Assumptions) CanRecover(w *World) bool {
 func (w *World) firstServerFailed() bool {
 	hasFailed := func(s Server) bool {
 		hasRegistered := s.Machine != NoMachine && s.NodeRef && !s.released()
-		stoppedByDrover := s.removalRequested() && !s.nodeTerminating() && !s.nodeGone()
-		return hasRegistered && !stoppedByDrover && (s.needsRepair() || s.stopsSoon())
+		isWanted := s.stoppedByDrover() && !s.nodeGone()
+		return hasRegistered && !isWanted && (s.needsRepair() || s.stopsSoon())
 	}
 	return !w.Initialized && slices.ContainsFunc(w.Servers[:], hasFailed)
 }
