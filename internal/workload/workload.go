@@ -204,16 +204,9 @@ func (c *Cluster) systemPods(ctx context.Context, options ...client.ListOption) 
 // KubeProxyPod returns the static pod of kube-proxy on a Node, nil for none. No label separates the pods of servers from
 // those of thousands of workers.
 func (c *Cluster) KubeProxyPod(ctx context.Context, node string) (*corev1.Pod, error) {
-	ctx, cancel := ForCalls(ctx, 1)
-	defer cancel()
-	list := &corev1.PodList{}
-	err := c.client.List(ctx, list, client.InNamespace(SystemNamespace),
-		client.MatchingLabels{"tier": "control-plane", ComponentLabel: KubeProxy}, client.MatchingFields{"spec.nodeName": node})
-	if err != nil {
-		return nil, fmt.Errorf("failed to read the pod of %s on Node %s: %w", KubeProxy, node, err)
-	}
-	if len(list.Items) == 0 {
-		return nil, nil
+	list, err := c.systemPods(ctx, client.MatchingLabelsSelector{Selector: staticPods(KubeProxy)}, client.MatchingFields{"spec.nodeName": node})
+	if err != nil || len(list.Items) == 0 {
+		return nil, err
 	}
 	return &list.Items[0], nil
 }
