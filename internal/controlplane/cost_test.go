@@ -192,6 +192,26 @@ type names struct {
 
 func (n *names) Add(request reconcile.Request) { n.added = append(n.added, request.Name) }
 
+func TestAWorkerThatStopsOrResumesReportingIsObservedAtOnce(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	r := &Reconciler{Client: w.Management}
+	worker := func(reason string) *clusterv1.Machine {
+		m := &clusterv1.Machine{ObjectMeta: builder.Meta(w.Cluster, "worker")}
+		m.Status.NodeRef.Name = "worker"
+		m.Status.Conditions = []metav1.Condition{{Type: clusterv1.MachineNodeReadyCondition, Reason: reason}}
+		return m
+	}
+	told := func(before, after string) []string {
+		q := &names{}
+		r.machineEvents().Update(t.Context(), event.UpdateEvent{ObjectOld: worker(before), ObjectNew: worker(after)}, q)
+		return q.added
+	}
+	const ready, silent = clusterv1.MachineNodeReadyReason, clusterv1.MachineNodeReadyUnknownReason
+	g.Expect(told(ready, silent)).To(ConsistOf(w.ControlPlane.Name))
+	g.Expect(told(silent, ready)).To(ConsistOf(w.ControlPlane.Name))
+	g.Expect(told(ready, clusterv1.MachineNodeNotReadyReason)).To(BeEmpty(), "the worker still reaches a server")
+}
+
 // A second event would cause a second observation.
 func TestTheEndOfAMachineIsReportedOnce(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)

@@ -130,6 +130,18 @@ func TestBeforeTheDrain(t *testing.T) {
 	})
 }
 
+// No event tells Drover that the time of RKE2 is over.
+func TestARemovalIsCheckedWhenItsTimeEnds(t *testing.T) {
+	const left = 100 * time.Millisecond
+	asked := machine(2, func(m *model.Machine) {
+		m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, plan.RemovalTimeout-left
+	})
+	d := plan.Decide(healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), asked))
+	if d.Rule != plan.RemoveMemberSafely || d.Waits[0].Recheck != left {
+		t.Errorf("%+v", d)
+	}
+}
+
 func TestAfterTheDrain(t *testing.T) {
 	asked := func(since time.Duration) change {
 		return machine(2, func(m *model.Machine) { m.Node.Value.RemovalRequested, m.Node.Value.RemovalRequestedFor = true, since })
