@@ -31,7 +31,7 @@ type reported struct {
 	followFails bool
 	// upkeep is nil until the first upkeep.
 	upkeep upkeepFailures
-	// members are etcd's members while the control plane is at rest, nil otherwise.
+	// members are etcd's members between two reconciles of a control plane at rest, nil otherwise.
 	members []model.Member
 	// observed is the time of the last observation, published the time of the last write
 	// of the status.

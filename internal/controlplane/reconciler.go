@@ -169,6 +169,8 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	if after := r.untilObservation(ctx, s, time.Now()); after > 0 {
 		return ctrl.Result{RequeueAfter: after}, nil
 	}
+	// The rest may be over. Each action triggers the upkeep, which would check etcd each time.
+	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) { m.members = nil })
 	run := r.run(ctx, s)
 	if run.gone {
 		r.forget(ctx, client.ObjectKeyFromObject(s.ControlPlane))
@@ -195,7 +197,6 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	}
 	r.memory.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(m *reported) {
 		m.observed = run.observation.Now
-		m.members = nil
 		if atRest(run, rep.Status.Conditions) {
 			m.members = run.observation.Etcd.Members.Value
 		}

@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"context"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -57,6 +58,48 @@ func TestEtcdIsCheckedAtRest(t *testing.T) {
 	_, err := underTest.ReconcileUpkeep(w.ctx, request)
 	w.g.Expect(err).NotTo(HaveOccurred())
 	w.g.Eventually(members).Should(BeEmpty(), "the control plane is not at rest")
+}
+
+// etcdChecks counts the checks of etcd, and calls meanwhile during each observation.
+type etcdChecks struct {
+	Observer
+	count     int
+	meanwhile func()
+}
+
+func (e *etcdChecks) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
+	e.meanwhile()
+	return e.Observer.Observe(ctx, s)
+}
+
+func (e *etcdChecks) CheckEtcd(context.Context, *scope.Scope, []model.Member) error {
+	e.count++
+	return nil
+}
+
+// The first actions after a rest, such as those of a deletion, trigger the upkeep many times. Each check is a port-forward.
+func TestEtcdIsNotCheckedDuringAReconcile(t *testing.T) {
+	w := newWorld(t)
+	w.joinedServer()
+	w.expectQuiet()
+	checks := &etcdChecks{Observer: underTest.Observer, meanwhile: func() {}}
+	r := &Reconciler{
+		Client: underTest.Client, Live: underTest.Live, Observer: checks, Actor: underTest.Actor, Keeper: underTest.Keeper,
+		Clusters: underTest.Clusters, Recorder: underTest.Recorder,
+	}
+	request := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: "demo-cp"}}
+	upkeepAfterRest := func() {
+		r.memory.update(request.NamespacedName, func(m *reported) { m.observed = m.observed.Add(-upkeepInterval) })
+		w.g.Expect(r.ReconcileUpkeep(w.ctx, request)).Error().NotTo(HaveOccurred())
+	}
+	w.g.Expect(r.Reconcile(w.ctx, request)).Error().NotTo(HaveOccurred())
+
+	checks.meanwhile = upkeepAfterRest
+	w.g.Expect(r.Reconcile(w.ctx, request)).Error().NotTo(HaveOccurred())
+	w.g.Expect(checks.count).To(BeZero())
+
+	upkeepAfterRest()
+	w.g.Expect(checks.count).To(Equal(1), "the control plane is at rest again")
 }
 
 // Upkeep checks before each of its steps whether the control plane was paused.
