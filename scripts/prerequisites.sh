@@ -32,9 +32,9 @@ if [ "$free" -lt 12 ]; then
 fi
 if [ $missing -eq 0 ] && [ ! -e bin/kube ]; then
 	cores=$(nproc)
-	# A first build keeps one processor busy for about 18 minutes.
+	# A first build keeps one processor busy for about 22 minutes.
 	echo "First build: etcd, Kubernetes, Cluster API and Drover are compiled from source, 3,600 packages."
-	echo "This takes about $(((18 + cores - 1) / cores)) minutes on $cores processors, and happens once."
+	echo "This takes about $(((22 + cores - 1) / cores)) minutes on $cores processors, and happens once."
 	echo "Meanwhile, read docs/architecture.md: how Drover works, and how a server leaves."
 fi
 exit $missing
