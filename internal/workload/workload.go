@@ -205,8 +205,11 @@ func (c *Cluster) systemPods(ctx context.Context, options ...client.ListOption) 
 // those of thousands of workers.
 func (c *Cluster) KubeProxyPod(ctx context.Context, node string) (*corev1.Pod, error) {
 	list, err := c.systemPods(ctx, client.MatchingLabelsSelector{Selector: staticPods(KubeProxy)}, client.MatchingFields{"spec.nodeName": node})
-	if err != nil || len(list.Items) == 0 {
-		return nil, err
+	if err != nil {
+		return nil, fmt.Errorf("failed to find %s on Node %s: %w", KubeProxy, node, err)
+	}
+	if len(list.Items) == 0 {
+		return nil, nil
 	}
 	return &list.Items[0], nil
 }
