@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 )
@@ -21,11 +23,9 @@ func TestConnectionsAreClosedAtRest(t *testing.T) {
 	w.expectQuiet()
 
 	closed, resting := 0, false
-	r := &Reconciler{
-		Client: underTest.Client, Live: underTest.Live, Observer: underTest.Observer, Actor: underTest.Actor, Keeper: underTest.Keeper,
-		Clusters: underTest.Clusters, Recorder: underTest.Recorder, Rest: func(*scope.Scope) { closed++ },
-		SetAtRest: func(_ client.ObjectKey, atRest bool) { resting = atRest },
-	}
+	r := unmanagedReconciler()
+	r.Rest = func(*scope.Scope) { closed++ }
+	r.SetAtRest = func(_ client.ObjectKey, atRest bool) { resting = atRest }
 	reconcile := func() {
 		t.Helper()
 		_, err := r.Reconcile(w.ctx, ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: "demo-cp"}})
@@ -57,7 +57,7 @@ func TestEtcdIsCheckedAtRest(t *testing.T) {
 	underTest.memory.update(request.NamespacedName, func(m *reported) { m.observed = m.observed.Add(-upkeepInterval) })
 	_, err := underTest.ReconcileUpkeep(w.ctx, request)
 	w.g.Expect(err).NotTo(HaveOccurred())
-	w.g.Eventually(members).Should(BeEmpty(), "the control plane is not at rest")
+	w.awaitCondition(controlplanev1.EtcdClusterHealthyCondition, metav1.ConditionFalse, "stranger")
 }
 
 // etcdChecks counts the checks of etcd, and calls meanwhile during each observation.
@@ -83,10 +83,8 @@ func TestEtcdIsNotCheckedDuringAReconcile(t *testing.T) {
 	w.joinedServer()
 	w.expectQuiet()
 	checks := &etcdChecks{Observer: underTest.Observer, meanwhile: func() {}}
-	r := &Reconciler{
-		Client: underTest.Client, Live: underTest.Live, Observer: checks, Actor: underTest.Actor, Keeper: underTest.Keeper,
-		Clusters: underTest.Clusters, Recorder: underTest.Recorder,
-	}
+	r := unmanagedReconciler()
+	r.Observer = checks
 	request := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: "demo-cp"}}
 	upkeepAfterRest := func() {
 		r.memory.update(request.NamespacedName, func(m *reported) { m.observed = m.observed.Add(-upkeepInterval) })

@@ -26,10 +26,9 @@ func TestOverdueSnapshotChangesNothingElse(t *testing.T) {
 	w.g.Expect(controlPlaneChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: cp})).To(BeFalse())
 
 	resting := false
-	r := &Reconciler{
-		Client: api, Live: api, Observer: underTest.Observer, Actor: underTest.Actor, Keeper: underTest.Keeper,
-		Clusters: underTest.Clusters, Recorder: underTest.Recorder, SetAtRest: func(_ client.ObjectKey, atRest bool) { resting = atRest },
-	}
+	r := unmanagedReconciler()
+	r.Client, r.Live = api, api
+	r.SetAtRest = func(_ client.ObjectKey, atRest bool) { resting = atRest }
 	_, err := r.Reconcile(w.ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(cp)})
 	w.g.Expect(err).NotTo(HaveOccurred())
 	w.g.Expect(resting).To(BeTrue())

@@ -73,6 +73,14 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 	return underTest.SetupWithManager(mgr, nil, controller.Options{MaxConcurrentReconciles: 4})
 }
 
+// unmanagedReconciler has the parts of underTest and its own memory. Only the test calls it.
+func unmanagedReconciler() *Reconciler {
+	return &Reconciler{
+		Client: underTest.Client, Live: underTest.Live, Observer: underTest.Observer, Actor: underTest.Actor,
+		Keeper: underTest.Keeper, Clusters: underTest.Clusters, Recorder: underTest.Recorder,
+	}
+}
+
 // unreachable has no connection, but may have had one.
 type unreachable struct{ clustertest.Unreachable }
 

@@ -209,10 +209,8 @@ func TestTraceThatFailsIsLoggedOnceAndStopsNothing(t *testing.T) {
 	w.expectQuiet()
 
 	broken := &brokenTrace{err: errors.New("no space left on device")}
-	r := &Reconciler{
-		Client: underTest.Client, Live: underTest.Live, Observer: underTest.Observer, Actor: underTest.Actor,
-		Keeper: underTest.Keeper, Clusters: underTest.Clusters, Recorder: underTest.Recorder, Trace: broken,
-	}
+	r := unmanagedReconciler()
+	r.Trace = broken
 	var logged []string
 	ctx := ctrl.LoggerInto(w.ctx, funcr.New(func(_, line string) {
 		if strings.Contains(line, "decision trace") {
