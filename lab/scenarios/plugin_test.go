@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"bufio"
+	"context"
 	"io"
 	"net/http"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 
@@ -38,7 +40,10 @@ func (c commandLine) startKubectl(args ...string) foreground {
 	g := NewWithT(c.t)
 	bin, err := filepath.Abs("../../bin/lab")
 	g.Expect(err).NotTo(HaveOccurred())
-	cmd := exec.CommandContext(c.t.Context(), bin, append([]string{"kubectl"}, args...)...)
+	// A plugin that misses its signal would block the test.
+	ctx, cancel := context.WithTimeout(c.t.Context(), 3*time.Minute)
+	c.t.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, bin, append([]string{"kubectl"}, args...)...)
 	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = c.dir, os.Stderr, &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	in, err := cmd.StdinPipe()
