@@ -62,6 +62,7 @@ func TestNearMissesNameTheKey(t *testing.T) {
 		own + "restartedat": controlplanev1.RestartedAtAnnotation, "cluster.x-k8s.io/restartedat": controlplanev1.RestartedAtAnnotation,
 		own + "ignored-health-check": controlplanev1.IgnoredHealthChecksAnnotation, own + "ignore-charts": controlplanev1.IgnoredChartsAnnotation,
 		"cluster.x-k8s.io/pause": clusterv1.PausedAnnotation, own + "paused": clusterv1.PausedAnnotation,
+		"cluster.x-k8s.io/pasued": clusterv1.PausedAnnotation, "cluster.x-k8s.io/restartAt": controlplanev1.RestartedAtAnnotation,
 		own + "inplace": controlplanev1.InPlaceAnnotation + " of a MachineDeployment",
 	} {
 		NewWithT(t).Expect(OfControlPlane(annotated(given, "1"))).To(ConsistOf(HaveField("Message", HaveSuffix("you probably mean the annotation "+want))), given)

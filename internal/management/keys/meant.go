@@ -14,6 +14,7 @@ import (
 var otherNames = map[string]string{
 	"hold": controlplanev1.HoldRolloutAnnotation, "rollouthold": controlplanev1.HoldRolloutAnnotation,
 	"order": controlplanev1.RolloutOrderAnnotation, "wave": controlplanev1.RolloutOrderAnnotation, "rolloutwave": controlplanev1.RolloutOrderAnnotation,
+	"restartat": controlplanev1.RestartedAtAnnotation,
 }
 
 const (
