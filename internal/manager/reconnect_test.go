@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"crypto/rand"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -53,7 +54,9 @@ func TestReconnectAfterARequestThatHung(t *testing.T) {
 			server.EnableHTTP2 = true
 			server.StartTLS()
 			defer server.Close()
-			config := &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
+			// client-go keeps one transport for each TLS configuration. Without a name of its own, a
+			// server that gets the port of an earlier one would inherit the dead connection to it.
+			config := &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true, ServerName: rand.Text()}}
 			if !test.workload {
 				config = reconnecting(config, test.limit)
 			}
