@@ -79,6 +79,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	PDBOverrides *controlplanev1.PDBOverridesStatus `json:"pdbOverrides,omitempty"`
 
+	// rolloutsUnlimited is true while the manager has no limit of concurrent rollouts. The annotation rollout-place then only
+	// marks a rollout whose health is not confirmed yet.
+	// +optional
+	RolloutsUnlimited bool `json:"rolloutsUnlimited,omitempty"`
+
 	// wave is set while the manager rolls out in waves.
 	// +optional
 	Wave *controlplanev1.WaveStatus `json:"wave,omitempty"`

@@ -61,7 +61,7 @@ type RolloutSpec struct {
 	// +kubebuilder:validation:MaxItems=16
 	Windows []MaintenanceWindow `json:"windows,omitempty"`
 
-	// healthChecks are up to 16 checks that must hold before the first server of a rollout, between two servers, and at
+	// healthChecks are up to 16 checks that must pass before the first server of a rollout, between two servers, and at
 	// the end. Repairs, reverts, scaling, restores, rotations and workers do not wait for the checks. A change of the
 	// checks replaces no server.
 	// +optional

@@ -69,6 +69,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	PDBOverrides *PDBOverridesStatus `json:"pdbOverrides,omitempty"`
 
+	// rolloutsUnlimited is true while the manager has no limit of concurrent rollouts. The annotation rollout-place then only
+	// marks a rollout whose health is not confirmed yet.
+	// +optional
+	RolloutsUnlimited bool `json:"rolloutsUnlimited,omitempty"`
+
 	// wave is set while the manager rolls out in waves.
 	// +optional
 	Wave *WaveStatus `json:"wave,omitempty"`

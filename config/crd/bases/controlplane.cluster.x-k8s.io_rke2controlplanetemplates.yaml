@@ -1075,7 +1075,7 @@ spec:
                             type: integer
                           healthChecks:
                             description: |-
-                              healthChecks are up to 16 checks that must hold before the first server of a rollout, between two servers, and at
+                              healthChecks are up to 16 checks that must pass before the first server of a rollout, between two servers, and at
                               the end. Repairs, reverts, scaling, restores, rotations and workers do not wait for the checks. A change of the
                               checks replaces no server.
                             items:
@@ -2381,6 +2381,11 @@ spec:
                     - machine
                     x-kubernetes-list-type: map
                 type: object
+              rolloutsUnlimited:
+                description: |-
+                  rolloutsUnlimited is true while the manager has no limit of concurrent rollouts. The annotation rollout-place then only
+                  marks a rollout whose health is not confirmed yet.
+                type: boolean
               unavailableReplicas:
                 description: |-
                   unavailableReplicas is the number of Machines that are not available: replicas minus availableReplicas of
@@ -3726,7 +3731,7 @@ spec:
                             type: integer
                           healthChecks:
                             description: |-
-                              healthChecks are up to 16 checks that must hold before the first server of a rollout, between two servers, and at
+                              healthChecks are up to 16 checks that must pass before the first server of a rollout, between two servers, and at
                               the end. Repairs, reverts, scaling, restores, rotations and workers do not wait for the checks. A change of the
                               checks replaces no server.
                             items:
