@@ -22,8 +22,8 @@ check_settings() {
 	[[ ${PULL_SECRET-} =~ ^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$ ]] || fail "PULL_SECRET is not the name of a Secret."
 	[[ ${DROVER_MAX_CONCURRENT_ROLLOUTS-} =~ ^(0|[1-9][0-9]{0,8}|)$ ]] ||
 		fail "DROVER_MAX_CONCURRENT_ROLLOUTS is not a number of control planes. 0 means no limit."
-	[[ ${DROVER_WAVE_SOAK_TIME-} =~ ^(0|([0-9]{1,5}[hms]){1,3}|)$ ]] ||
-		fail "DROVER_WAVE_SOAK_TIME is not a duration such as 1h or 30m. 0 means no waves."
+	[[ ${DROVER_WAVE_SOAK_TIME-} =~ ^(0|([0-9]{1,4}[dw]|[0-9]{1,5}[hms]){1,4}|)$ ]] ||
+		fail "DROVER_WAVE_SOAK_TIME is not a duration such as 1d, 1h or 30m. 0 means no waves."
 	local switch
 	for switch in INSECURE_REGISTRY OVERWRITE; do
 		[[ ${!switch-} =~ ^(true|false|)$ ]] || fail "$switch must be true or false."

@@ -16,6 +16,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/input/duration"
 	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/workload"
 )
@@ -120,6 +121,7 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	feature.MutableGates.AddFlag(f)
 	s.logging = logs.NewOptions()
 	logsv1.AddFlags(s.logging, f)
+	duration.UseIn(f)
 }
 
 func (s *settings) addWebhooksTo(f *pflag.FlagSet) {

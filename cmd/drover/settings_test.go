@@ -174,6 +174,9 @@ func TestWaveSoakTime(t *testing.T) {
 	if o, err := parse("--wave-soak-time=90m"); err != nil || o.WaveSoakTime != 90*time.Minute || o.MaxConcurrentRollouts != 0 {
 		t.Errorf("%+v, %v", o, err)
 	}
+	if o, err := parse("--wave-soak-time=1d"); err != nil || o.WaveSoakTime != 24*time.Hour {
+		t.Errorf("a day is %s: %v", o.WaveSoakTime, err)
+	}
 	for _, args := range [][]string{{"--wave-soak-time=-1s"}, {"--wave-soak-time=60"}, {"--wave-soak-time=1h", "--provider=bootstrap"}} {
 		if _, err := parse(args...); err == nil || !strings.Contains(err.Error(), "--wave-soak-time") {
 			t.Errorf("%v: %v", args, err)

@@ -44,6 +44,7 @@ func nodeSyntaxes() []Syntax {
 		{Fields: []string{"cloudProviderName"}, Refused: "missing with `cloudProviderConfigMap`", Warning: "unknown names"},
 		{Fields: []string{"airGappedChecksum"}, Refused: "not a SHA-256 checksum"},
 		{Fields: []string{"install"}, Parts: []string{"scriptURL", "artifactURL", "channelURL"}, Refused: "not a URL"},
+		{Fields: []string{"s3.endpoint", "s3.bucket"}, Refused: "not a host, for example a URL; not the name of a bucket"},
 		{Fields: []string{"rollout.order"}, Refused: "anything but a 32-bit integer or `unlimited`"},
 		{Fields: []string{"rollout.inPlace.extraPaths"}, Refused: "not an absolute path; the root directory"},
 		{
@@ -82,7 +83,7 @@ func componentSyntaxes() []Syntax {
 		},
 		{Fields: []string{"backupConfig.retention"}, Refused: "not a number", Warning: "a negative number"},
 		{
-			Fields:  []string{"scheduleCron", "snapshotName", "s3.endpoint", "s3.bucket", "s3.region", "s3.folder"},
+			Fields:  []string{"scheduleCron", "snapshotName", "s3.region", "s3.folder"},
 			Warning: "invalid values",
 		},
 	}

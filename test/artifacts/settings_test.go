@@ -106,7 +106,7 @@ func TestBadSettings(t *testing.T) {
 		"INSECURE_REGISTRY=yes":          "true or false",
 
 		"DROVER_MAX_CONCURRENT_ROLLOUTS=-1": "not a number of control planes",
-		"DROVER_WAVE_SOAK_TIME=1d":          "not a duration",
+		"DROVER_WAVE_SOAK_TIME=60":          "not a duration",
 	} {
 		for _, target := range []string{"manifests", "push", "install"} {
 			g.Expect(r.refuses(t, message, target, good, setting)).NotTo(ContainSubstring("me:secret"))

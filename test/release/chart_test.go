@@ -156,7 +156,7 @@ func TestChartRefusesBadValues(t *testing.T) {
 		"maxConcurrentRollouts: -1":                          "maxConcurrentRollouts",
 		"maxConcurrentRollouts: five":                        "maxConcurrentRollouts",
 		"waveSoakTime: 60":                                   "waveSoakTime",
-		"waveSoakTime: 1d":                                   "waveSoakTime",
+		"waveSoakTime: 1y":                                   "waveSoakTime",
 		"flags: [--wave-soak-time=1h]":                       "Set the value waveSoakTime",
 		"image: {tag: 1.10}":                                 "tag",
 		"image: {repository: localhost/drover:v1}":           "repository",

@@ -15,7 +15,7 @@ var limits = map[string]string{
 	"days":    "name a day such as Monday, or remove days to open the window every day",
 }
 
-// Refusal is the error for empty values that can't count as not set.
+// Refusal is the error for empty values that can't count as not set, and for values of the wrong type.
 type Refusal field.ErrorList
 
 // Error implements error.

@@ -26,7 +26,8 @@ var neverEmpty = map[string]bool{
 var alternatives = map[string]string{"config": "data", "data": "config"}
 
 // Drop returns the JSON of an object without the unset fields of its spec. kind is a value of the object's Go type. The
-// result is raw itself if nothing is unset. The error is a Refusal if an empty value can't count as not set.
+// result is raw itself if nothing is unset. The error is a Refusal if an empty value can't count as not set, or if a value
+// has the wrong type.
 func Drop(raw []byte, kind any) ([]byte, error) {
 	var object map[string]any
 	if err := utiljson.Unmarshal(raw, &object); err != nil {
@@ -41,6 +42,9 @@ func Drop(raw []byte, kind any) ([]byte, error) {
 			return nil, refusal
 		}
 		object["spec"] = clean(object["spec"], spec.Type)
+		if refusal := wrongTypes(field.NewPath("spec"), object["spec"], spec.Type); len(refusal) > 0 {
+			return nil, refusal
+		}
 		if object["spec"] == nil {
 			delete(object, "spec")
 		}

@@ -2,7 +2,6 @@ package window
 
 import (
 	"regexp"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -31,48 +30,6 @@ func startOf(text string) (time.Duration, bool) {
 		}
 	}
 	return 0, false
-}
-
-var (
-	// lengthPart matches a number with its unit at the start of a text.
-	lengthPart = regexp.MustCompile(`^(\d+(?:\.\d+)?)\s*([a-z]+)\s*`)
-	// isoLength matches a duration of ISO 8601 without years and months.
-	isoLength = regexp.MustCompile(`^P((?:[\d.]+[WD])*)(?:T((?:[\d.]+[HMS])+))?$`)
-	// months matches what may be months or minutes.
-	months = regexp.MustCompile(`^[\d.]+\s*M$`)
-	units  = map[string]time.Duration{
-		"w": week, "week": week, "weeks": week, "d": day, "day": day, "days": day,
-		"h": time.Hour, "hr": time.Hour, "hrs": time.Hour, "hour": time.Hour, "hours": time.Hour,
-		"m": time.Minute, "min": time.Minute, "mins": time.Minute, "minute": time.Minute, "minutes": time.Minute,
-		"s": time.Second, "sec": time.Second, "second": time.Second, "seconds": time.Second,
-	}
-)
-
-// lengthOf reads a duration of up to a week, such as 1h30m, 1d, "4 hours" or PT4H. The parser of kube-openapi is no
-// alternative: it skips what it does not know, and reads 1.5d as 5d.
-func lengthOf(text string) (time.Duration, bool) {
-	text = strings.TrimSpace(text)
-	if length, err := time.ParseDuration(text); err == nil {
-		return length, length <= week
-	}
-	if months.MatchString(text) {
-		return 0, false
-	}
-	var length time.Duration
-	for rest := strings.ToLower(isoLength.ReplaceAllString(text, "$1$2")); rest != ""; {
-		part := lengthPart.FindStringSubmatch(rest)
-		if part == nil || units[part[2]] == 0 {
-			return 0, false
-		}
-		count, err := strconv.ParseFloat(part[1], 64)
-		more := count * float64(units[part[2]])
-		if err != nil || more > float64(week-length) {
-			return 0, false
-		}
-		length += time.Duration(more)
-		rest = rest[len(part[0]):]
-	}
-	return length, true
 }
 
 var (

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/duration"
 )
 
 func TestNotations(t *testing.T) {
@@ -18,7 +19,7 @@ func TestNotations(t *testing.T) {
 		"1d": day, "1.5d": 36 * time.Hour, "1d12h": 36 * time.Hour, "1w": week, "4H": 4 * time.Hour, " 4 hours ": 4 * time.Hour,
 		"1h 30min": 90 * time.Minute, "1H30M": 90 * time.Minute, "PT30M": 30 * time.Minute, "P1DT2H": 26 * time.Hour,
 	} {
-		if got, ok := lengthOf(text); !ok || got != want {
+		if got, ok := duration.Parse(text); !ok || got != want {
 			t.Errorf("length %q: %s, want %s", text, got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/duration"
 )
 
 const (
@@ -37,19 +38,16 @@ func Parse(path *field.Path, windows []controlplanev1.MaintenanceWindow) (Calend
 		}
 		var days []time.Weekday
 		for j, text := range w.Days {
-			d, ok := weekdayOf(string(text))
+			d, _ := weekdayOf(string(text))
 			days = append(days, d)
-			if !ok {
-				errs = append(errs, field.Invalid(path.Index(i).Child("days").Index(j), string(text),
-					"not a day: use one item for each of Monday, Tuesday, Wednesday, Thursday, Friday, Saturday and Sunday"))
-			}
+			errs = append(errs, CheckDay(path.Index(i).Child("days").Index(j), string(text))...)
 		}
 		start, ok := startOf(w.Start)
 		if !ok {
 			refuse("start", w.Start, `not a time of day: use "00:00" to "23:59"`)
 		}
-		length, ok := lengthOf(w.Length)
-		if !ok || length < time.Minute {
+		length, ok := duration.Parse(w.Length)
+		if !ok || length < time.Minute || length > week {
 			refuse("length", w.Length, "not a length from 1m to 168h: use days, hours and minutes, such as 1d, 4h or 1h30m")
 		}
 		zone, ok := zoneOf(w.TimeZone)
@@ -59,6 +57,14 @@ func Parse(path *field.Path, windows []controlplanev1.MaintenanceWindow) (Calend
 		out = append(out, window{days: days, start: start, length: length, zone: zone})
 	}
 	return out, errs
+}
+
+// CheckDay returns an error unless an item of days is a day.
+func CheckDay(path *field.Path, text string) field.ErrorList {
+	if _, ok := weekdayOf(text); ok {
+		return nil
+	}
+	return field.ErrorList{field.Invalid(path, text, "not a day: use one item for each of Monday, Tuesday, Wednesday, Thursday, Friday, Saturday and Sunday")}
 }
 
 // ClosedUntil returns the NextOpening of spec.rollout.windows, zero while a window is open. The error names the first

@@ -40,7 +40,7 @@ func TestEmptyItemsOfWindowsAreRefused(t *testing.T) {
 		days(`[""]`): "windows[0].days[0]: Required value: the item is empty: name a day", days(`[null]`): "windows[0].days[0]: Required value",
 		days(`[Monday, ""]`): "windows[0].days[1]: Required value", days(`""`): "windows[0].days: Required value: the value is empty",
 		`[null]`: "windows[0]: Required value: the item is empty: set start and length", `[{}]`: "rollout.windows[0]", `[""]`: "rollout.windows[0]",
-		`""`: "rollout.windows: Required value", days(`[]`): "rollout.windows[0].days", days(`[Mon-Fri]`): `supported values: "Monday"`,
+		`""`: "rollout.windows: Required value", days(`[]`): "rollout.windows[0].days", days(`[Mon-Fri]`): "not a day: use one item for each of Monday",
 	} {
 		for _, object := range withRollout(t, namespace, "{windows: "+windows+"}") {
 			t.Run(windows+object.GetName(), func(t *testing.T) {

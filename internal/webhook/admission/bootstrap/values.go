@@ -139,6 +139,12 @@ func (v value) refuse(part, format string, args ...any) {
 	v.machine.found.Add(v.refusal(part, fmt.Sprintf(format, args...)))
 }
 
+// refuseNew is refuse for a fault with which the node starts, but without a protection that the user has asked for. A
+// stored value holds no rollout.
+func (v value) refuseNew(part, format string, args ...any) {
+	v.machine.unprotected.Add(v.refusal(part, fmt.Sprintf(format, args...)))
+}
+
 func (v value) refusal(part, text string) finding.List {
 	if v.isReplaced(part) {
 		return finding.List{}

@@ -110,7 +110,7 @@ func bucketValues(v value, s3 *controlplanev1.EtcdS3) {
 
 func bucketName(v value) {
 	if err := s3utils.CheckValidBucketName(v.text); err != nil {
-		v.warn(v.text, "no snapshot reaches the bucket: use only the name of the bucket, and folder for a path: %v", err)
+		v.refuseNew(v.text, "no snapshot reaches the bucket: use only the name of the bucket, and folder for a path: %v", err)
 	}
 }
 
@@ -132,5 +132,5 @@ func bucketEndpoint(v value) {
 	}
 	v.shown = field.OmitValueType{}
 	withoutPassword := v.text[strings.LastIndex(v.text, "@")+1:]
-	v.warn(v.text, "%q is not a host, so no snapshot reaches the bucket: use the host and the port, without https:// and without a path", withoutPassword)
+	v.refuseNew(v.text, "%q is not a host, so no snapshot reaches the bucket: use the host and the port, without https:// and without a path", withoutPassword)
 }

@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
@@ -19,6 +20,6 @@ func changeInAirGap(l *finding.List, stored, object *controlplanev1.RKE2ControlP
 	sameTemplate := stored.Spec.MachineTemplate.Spec.InfrastructureRef == object.Spec.MachineTemplate.Spec.InfrastructureRef
 	if !hasMirror && sameTemplate {
 		l.Warn(specPath.Child("version"), "a new Machine fails unless its image has %s, also in a repair or a restore: "+
-			"update the image, or set agentConfig.install.artifactURL (docs/operate/air-gap.md)", object.Spec.Version)
+			"update the image, or set agentConfig.install.artifactURL ("+model.Manual+"operate/air-gap.md)", object.Spec.Version)
 	}
 }

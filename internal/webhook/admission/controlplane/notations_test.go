@@ -95,7 +95,7 @@ func TestEachRuleGivesOneResultInEveryNotation(t *testing.T) {
 		{inField("etcd-snapshot-name", backupConfig+"snapshotName", "a/b"), "", "warning", "part of a file name"},
 		{inField("etcd-snapshot-retention", backupConfig+"retention", `"-1"`), "", "warning", "deletes no snapshots"},
 		{inField("etcd-snapshot-retention", backupConfig+"retention", "7d"), "", "refused", "a whole number"},
-		{inField("etcd-s3-bucket", backupConfig+"s3.bucket", "ab"), "", "warning", "name of the bucket"},
+		{inField("etcd-s3-bucket", backupConfig+"s3.bucket", "ab"), "", "refused", "name of the bucket"},
 		{inField("ingress-controller", server+"ingressController", "[ingress-nginx]"), "version: v1.37.0+rke2r1", "refused", "only in combination"},
 		{inField("secrets-encryption-provider", server+"secretsEncryption.provider", "secretbox"), "version: v1.32.3+rke2r1", "refused", "secretbox"},
 		{inList("disable", plugins, "[rke2-ingress-nginx]"), "version: v1.36.3+rke2r1", "warning", "ingressController: [none]"},

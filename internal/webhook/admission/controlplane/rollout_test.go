@@ -84,7 +84,7 @@ func TestTwoShapesOfASetting(t *testing.T) {
 		}},
 		"bucket with a URL": {change: func(cp *controlPlane) {
 			cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "https://s3.example.com", EnforceSSLVerify: ptr.To(true)}
-		}, want: want{Warnings: []string{`spec.serverConfig.etcd.backupConfig.s3.endpoint: "https://s3.example.com" is not a host`}}},
+		}, want: want{Errors: []string{`spec.serverConfig.etcd.backupConfig.s3.endpoint: Invalid value: "https://s3.example.com" is not a host`}}},
 		"pass":       {change: passed("3")},
 		"no pass":    {change: passed("true"), want: want{Warnings: []string{`metadata.annotations[` + controlplanev1.PassWaveAnnotation + `]: "true" is not a revision, so later waves still wait`}}},
 		"restart":    {change: restarted("2026-03-09T09:00:00Z")},
@@ -111,4 +111,13 @@ func TestMirrorThatReplacesNoServerGivesAWarning(t *testing.T) {
 			t.Errorf("%s: %s", name, warnings)
 		}
 	}
+}
+
+func TestAStoredBucketWithAURLHoldsNoUpgrade(t *testing.T) {
+	stored := valid(func(cp *controlPlane) {
+		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "https://s3.example.com/", EnforceSSLVerify: ptr.To(true)}
+	})
+	changed := stored.DeepCopy()
+	changed.Spec.PreRKE2Commands = []string{"true"}
+	findingtest.Check(t, Validate(stored, changed, false), want{Warnings: []string{"accepted because the stored object has the same error: spec.serverConfig"}})
 }

@@ -195,8 +195,8 @@ var values = []struct {
 	{path: backupConfig + "scheduleCron", accepted: []string{`"0 */6 * * *"`, `"@every 1h"`, `"CRON_TZ=Europe/Berlin 0 1 29 2 *"`}, warning: []string{`"0 0 */6 * * *"`, "TZ=UTC", `"0 0 30 2 *"`}},
 	{path: backupConfig + "snapshotName", accepted: []string{"Nightly_1"}, warning: []string{"a/b"}},
 	{path: backupConfig + "retention", accepted: []string{`"0"`}, warning: []string{`"-1"`}, refused: []string{"7d"}},
-	{path: backupConfig + "s3.endpoint", with: bucketSet, accepted: []string{"s3.example:9000", `"[fd00::1]:9000"`}, warning: []string{"s3.example:x", "s3.example/a"}},
-	{path: backupConfig + "s3.bucket", with: bucketSet, accepted: []string{"My_bucket"}, warning: []string{"s3://abc", "abc/d", "ab"}},
+	{path: backupConfig + "s3.endpoint", with: bucketSet, accepted: []string{"s3.example:9000", `"[fd00::1]:9000"`}, refused: []string{"s3.example:x", "s3.example/a"}},
+	{path: backupConfig + "s3.bucket", with: bucketSet, accepted: []string{"My_bucket"}, refused: []string{"s3://abc", "abc/d", "ab"}},
 	{path: backupConfig + "s3.region", with: bucketSet, accepted: []string{"auto"}, warning: []string{"EU West"}},
 	{path: backupConfig + "s3.folder", with: bucketSet, accepted: []string{"a/b c"}, warning: []string{"s3://a/b", "../a"}},
 	{path: "registrationAddress", with: "registrationMethod: address", accepted: []string{`"[fd00::1]"`}, refused: []string{"10.0.0.256", `"[fd00::1]:9345"`}},
@@ -324,7 +324,7 @@ func TestFindingsContainNoPasswords(t *testing.T) {
 		`serverConfig: {etcd: {customConfig: {extraArgs: [a hunter2]}, backupConfig: {s3: {enforceSslVerify: true, endpoint: "u:hunter2@a"}}}}`,
 	), false)
 	text := found.Errors.ToAggregate().Error() + strings.Join(found.Warnings, "\n")
-	if len(found.Errors) != 4 || len(found.Warnings) != 5 || strings.Contains(text, "hunter2") {
+	if len(found.Errors) != 5 || len(found.Warnings) != 4 || strings.Contains(text, "hunter2") {
 		t.Error(text)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
@@ -80,7 +81,7 @@ func wayBack(cp *controlplanev1.RKE2ControlPlane, from, to version.Version) stri
 func downgrade(from, to version.Version) string {
 	if version.IsDowngrade(from, to) {
 		return fmt.Sprintf("a downgrade from %s is not supported, because earlier releases of etcd and the API server may not be able to read the data: "+
-			"restore a snapshot from before the upgrade with spec.restoreVersion of the RKE2Restore (docs/operate/restore.md)", from)
+			"restore a snapshot from before the upgrade with spec.restoreVersion of the RKE2Restore ("+model.Manual+"operate/restore.md)", from)
 	}
 	return fmt.Sprintf("a downgrade from %s to an earlier build is not supported: use the same or a later release", from)
 }

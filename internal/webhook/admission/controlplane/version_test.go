@@ -38,7 +38,7 @@ func TestChangeOfVersion(t *testing.T) {
 		"two minors": {from: "v1.34.3+rke2r1", to: "v1.36.0+rke2r1", want: want{Errors: []string{
 			`spec.version: Invalid value: "v1.36.0+rke2r1": a direct upgrade from v1.34.3+rke2r1 to v1.36.0+rke2r1 is not supported, because Kubernetes supports one minor version at a time: use a release of v1.35 first`}}},
 		"back a minor": {from: "v1.35.3+rke2r1", to: "v1.34.3+rke2r1", want: want{Errors: []string{
-			`spec.version: Invalid value: "v1.34.3+rke2r1": a downgrade from v1.35.3+rke2r1 is not supported, because earlier releases of etcd and the API server may not be able to read the data: restore a snapshot from before the upgrade with spec.restoreVersion of the RKE2Restore (docs/operate/restore.md)`}}},
+			`spec.version: Invalid value: "v1.34.3+rke2r1": a downgrade from v1.35.3+rke2r1 is not supported, because earlier releases of etcd and the API server may not be able to read the data: restore a snapshot from before the upgrade with spec.restoreVersion of the RKE2Restore (https://github.com/drover-project/drover/blob/main/docs/operate/restore.md)`}}},
 		"back a patch": {from: "v1.35.3+rke2r1", to: "v1.35.2+rke2r9", want: want{Errors: []string{`spec.version: Invalid value: "v1.35.2+rke2r9": a downgrade from v1.35.3+rke2r1`}}},
 		"back a build": {from: "v1.35.3+rke2r10", to: "v1.35.3+rke2r2", want: want{Errors: []string{
 			`spec.version: Invalid value: "v1.35.3+rke2r2": a downgrade from v1.35.3+rke2r10 to an earlier build is not supported: use the same or a later release`}}},

@@ -42,6 +42,9 @@ type defaulter[T client.Object] struct {
 // Handle returns a patch that removes unset fields and adds the defaults.
 func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admission.Response {
 	raw, object, stored, err := d.read(req)
+	if err == nil {
+		err = newWrongDays(raw, req.OldObject.Raw)
+	}
 	if refusal := (unset.Refusal{}); errors.As(err, &refusal) {
 		status := apierrors.NewInvalid(schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}, req.Name, field.ErrorList(refusal)).Status()
 		return admission.Response{AdmissionResponse: admissionv1.AdmissionResponse{Result: &status}}
@@ -80,17 +83,24 @@ func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admissio
 		response.Patch = []byte(patchWithoutEffect)
 	}
 	if !topology.IsDryRunRequest(req, object) {
-		response.Warnings = append(doubts(req.Object.Raw), found.Warnings...)
+		response.Warnings = append(unset.Doubts(generic(req.Object.Raw)), found.Warnings...)
 	}
 	return response
 }
 
-func doubts(raw []byte) []string {
+// generic returns the content of an object, nil for none.
+func generic(raw []byte) map[string]any {
 	var object map[string]any
-	if json.Unmarshal(raw, &object) != nil {
-		return nil
+	_ = json.Unmarshal(raw, &object) // the decoder reports what is no JSON
+	return object
+}
+
+// newWrongDays leaves a stored object with a wrong day to the schema, which accepts what has not changed.
+func newWrongDays(raw, stored []byte) error {
+	if refusal := unset.WrongDays(generic(raw)); len(refusal) > 0 && len(unset.WrongDays(generic(stored))) == 0 {
+		return refusal
 	}
-	return unset.Doubts(object)
+	return nil
 }
 
 // read returns the object of a request without unset fields, and the stored object, which is empty for a new object.

@@ -100,7 +100,7 @@ func TestDefaultsAreAddedAndNothingElse(t *testing.T) {
 
 func TestUnreadableObject(t *testing.T) {
 	response := handler(t).Handle(t.Context(), admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
-		Object: runtime.RawExtension{Raw: []byte(`{` + kind + `,"spec":{"replicas":"three"}}`)},
+		Object: runtime.RawExtension{Raw: []byte(`{` + kind + `,"metadata":{"name":3}}`)},
 	}})
 	if response.Allowed || response.Result.Code != http.StatusBadRequest {
 		t.Errorf("got %+v", response)
