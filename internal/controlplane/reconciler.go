@@ -213,6 +213,7 @@ func (r *Reconciler) recordWave(ctx context.Context, run run, rep *report.Report
 		outcome.Problem = model.Stable(v.Message)
 	}
 	var err error
+	rep.Status.RolloutsUnlimited = r.Slots == nil || r.Slots.Limit == 0
 	rep.Status.Wave, err = r.Slots.Record(ctx, r.Client, run.scope, outcome)
 	return ignoreNotFound(err)
 }

@@ -26,8 +26,8 @@ var changeSharedSecretAlone = Rule{
 	Why:      "A server that joins while the key or the token changes gets the previous one. A server that leaves may have the only copy of the new key.",
 	Next:     "all servers restart, one after the other",
 	Options: []string{
-		"if a call fails, read the cause in the log of the server: journalctl -u rke2-server (docs/operate/rotation-stuck.md)",
-		"if the server is permanently lost, restore the snapshot from before the rotation (docs/operate/restore.md)",
+		"if a call fails, read the cause in the log of the server: journalctl -u rke2-server (" + model.Manual + "operate/rotation-stuck.md)",
+		"if the server is permanently lost, restore the snapshot from before the rotation (" + model.Manual + "operate/restore.md)",
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
@@ -42,13 +42,13 @@ var changeSharedSecretAlone = Rule{
 		_, unsettled := v.unsettled()
 		stalls := a.State == model.CallUnknown || (a.State == model.CallRunning && a.For >= SlowCall)
 		canWait := a.State == model.CallDue || (a.State == model.CallFailed && repairsFirst)
-		const check = "check RKE2 on the host (docs/operate/rotation-stuck.md), or restore a snapshot"
+		const check = "check RKE2 on the host (" + model.Manual + "operate/rotation-stuck.md), or restore a snapshot"
 		switch {
 		case a.State == model.CallDone:
 			return v.advance(model.RotationRestart, r.Round)
 		case mayHoldKey && (called < 0 || v.isLost(v.machines[called])):
 			return wait(forOperator(v.rotationWait(fmt.Sprintf("Machine %s is lost, and may have the only copy of the new encryption key", a.Machine),
-				"repair the server (docs/operate/rotation-stuck.md), or restore the snapshot from before the rotation"),
+				"repair the server ("+model.Manual+"operate/rotation-stuck.md), or restore the snapshot from before the rotation"),
 				model.CauseFailed, model.RemedyRepairServer, model.RemedyRestore))
 		case repairsFirst && slices.ContainsFunc(v.machines, v.isLost):
 			// RKE2 refuses the call while the Node of a lost server shows another stage, so the repair comes first.

@@ -19,11 +19,8 @@ var holdRollout = Rule{
 	Activity: RollingOut,
 	Why: "Two changes in a row would replace each server twice. " +
 		"You can also hold a rollout to check first what a change would do.",
-	Next: "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
-	Options: []string{
-		"end the hold: set spec.rollout.hold to false, and remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout; or correct the spec",
-		"a rollout that the Cluster's topology holds begins when the topology raises the version of the control plane",
-	},
+	Next:    "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
+	Options: []string{endHold, correctSpec, awaitTopology},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.outdated()) == 0 {
 			return pass()

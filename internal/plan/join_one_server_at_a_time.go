@@ -18,11 +18,7 @@ var joinOneServerAtATime = Rule{
 	Activity: Adding,
 	Why:      "etcd accepts one learner at a time, and each join shows that the next one can work.",
 	Next:     "once the member of the server votes, the next server is created, or the server that it replaces leaves",
-	Options: []string{
-		"check the joining Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server) and port 9345 of the registration address",
-		"if a change of the spec is the cause, set the spec back; if no host is free, add one, or with three or more servers set maxSurge to 0",
-		"delete the Machine if the server never joins; another one is created, and may get the same host",
-	},
+	Options:  []string{checkJoiner, setSpecBack, useNoSurge},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.staying) == 0 {
 			return pass()
@@ -90,7 +86,7 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	case listed: // every server votes before its Node registers
 	case m.JoinUnanswered:
 		what = "a server to answer its join request: RKE2 runs on the host, but etcd has no member of the Machine. " +
-			"A load balancer may send the request back to the joining server (docs/operate/server-does-not-join.md)"
+			"A load balancer may send the request back to the joining server (" + model.Manual + "operate/server-does-not-join.md)"
 	case v.Cluster.Registration.Known && !v.Cluster.Registration.Value:
 		what += "; " + v.Cluster.RegistrationAddress + " refuses connections from Drover, and new servers register there"
 	case late:
@@ -122,6 +118,6 @@ func (v *view) joinAdvice(m *model.Machine, late bool) string {
 	case listed && member.Voter():
 		return "wait until the Machine has a Node"
 	default:
-		return "wait until the Machine's etcd member is a voter; if the server never joins, check the bootstrap log or delete the Machine"
+		return "wait until the Machine's etcd member is a voter"
 	}
 }

@@ -55,8 +55,10 @@ func (v *view) startingWait(m *model.Machine, role string) model.Wait {
 	switch {
 	case m.HostGone() || m.UnlinkedNode != nil || hasMember:
 	case m.InfrastructureReady && !found:
-		w.Blockers[0].Unblock = "wait; if RKE2 does not start, read " + logsOnHost(m) +
-			". Then repair the server, or correct the spec and delete the Machine"
+		w.Blockers[0].Unblock = "wait; if RKE2 does not start, read " + logsOnHost(m)
+		if w.NeedsOperator {
+			w.Blockers[0].Unblock += ". Then repair the server, or correct the spec and delete the Machine"
+		}
 	case m.Host != nil && (m.Host.BootstrapFailed || m.Host.Address != ""):
 		// The advice is that of the problem. Some providers report a host as provisioned only after RKE2 has started.
 		w.Message += ". If RKE2 does not start, read " + logsOnHost(m)

@@ -19,7 +19,7 @@ var keepQuorum = Rule{
 	Next:     "another voter leads and the member is removed",
 	Options: []string{
 		"repair the servers with unhealthy members, or delete their Machines if they are not deleted yet",
-		"without a quorum no member can be removed: create an RKE2Restore (docs/operate/restore.md)",
+		"without a quorum no member can be removed: create an RKE2Restore (" + model.Manual + "operate/restore.md)",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()

@@ -20,7 +20,7 @@ var neverDowngradeServers = Rule{
 	Next:     "missing and failed servers are replaced again",
 	Options: []string{
 		"set spec.version to the version that the servers run",
-		"to bring back the earlier version, restore a snapshot of that version (docs/operate/restore.md)",
+		"to bring back the earlier version, restore a snapshot of that version (" + model.Manual + "operate/restore.md)",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if w, lower := v.downgrade(); lower {

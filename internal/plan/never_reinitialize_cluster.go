@@ -1,6 +1,8 @@
 package plan
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"github.com/drover-project/drover/internal/model"
+)
 
 // NeverReinitializeCluster is the name of the rule below.
 const NeverReinitializeCluster = "never_reinitialize_cluster"
@@ -12,7 +14,7 @@ var neverReinitializeCluster = Rule{
 	Activity: Repairing,
 	Why:      "A new first server would start with an empty etcd under the old name.",
 	Next:     "nothing: the data was lost with the last server",
-	Options:  []string{"create an RKE2Restore to restore an etcd snapshot (docs/operate/restore.md), or delete the Cluster"},
+	Options:  []string{"create an RKE2Restore to restore an etcd snapshot (" + model.Manual + "operate/restore.md), or delete the Cluster"},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.ControlPlane.Initialized || len(v.machines) > 0 || v.ControlPlane.Datastore == model.External {
 			return pass()

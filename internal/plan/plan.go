@@ -30,7 +30,7 @@ type Rule struct {
 	Step Step
 	// Next says what follows when the rule has nothing to wait for any more.
 	Next string
-	// Options are what an operator can do to end a wait sooner.
+	// Options are what an operator can do to end a wait sooner. OptionsFor chooses those that apply.
 	Options []string
 
 	priority priority
@@ -188,9 +188,8 @@ const Settled = "settled"
 
 // settled holds what people are told when nothing is left to do.
 var settled = Rule{
-	Name:    Settled,
-	Next:    "nothing",
-	Options: []string{"kubectl drover plan CLUSTER --version VERSION shows what a change would do"},
+	Name: Settled,
+	Next: "nothing",
 }
 
 // do is the decision to carry out an action.

@@ -27,7 +27,7 @@ var prepareChangeBeforeRestart = Rule{
 	Options: []string{
 		"correct what the message names: Drover tries again after 2 minutes, and for a new release less often each time",
 		"correct the spec, or set the spec back: nothing has changed",
-		"to replace the servers instead, set spec.rollout.inPlace.mode to Never",
+		useReplacement,
 	},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
@@ -74,6 +74,6 @@ func (v *view) notPrepared(m *model.Machine) model.Wait {
 			model.CauseFailing, model.RemedyCorrectBlocker, model.RemedyChangeSpec)
 	}
 	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not prepared the change within %s, and no server restarts%s", m.Name, SlowPrepare, hostSays(m)),
-		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host (docs/operate/in-place-fails.md)"),
+		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host ("+model.Manual+"operate/in-place-fails.md)"),
 		model.CauseOverdue, model.RemedyRepairServer)
 }

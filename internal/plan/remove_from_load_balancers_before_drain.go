@@ -17,7 +17,7 @@ var removeFromLoadBalancersBeforeDrain = Rule{
 	Why:      "Clients must not be sent to an API server that is about to lose its etcd member.",
 	Step:     LoadBalancers,
 	Next:     "the pre-drain hook is released and the Machine controller drains the Node",
-	Options:  []string{`no action is needed; the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane skips this step`},
+	Options:  []string{skipExclusion},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if m == nil || !m.PreDrainHook || m.Phase != model.PhaseWaitingForPreDrain {

@@ -248,7 +248,7 @@ func forgottenWait(m *model.Machine) model.Wait {
 		Cause: model.CauseFailed, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine},
 		Machine:       m.Name,
 		Message:       notReplaced(m) + ": etcd was reset, or the etcd member of the server was removed by hand",
-		Blockers:      []model.Blocker{machineBlocker(m, "let the server join again (docs/operate/quorum-lost.md), or delete the Machine")},
+		Blockers:      []model.Blocker{machineBlocker(m, "let the server join again ("+model.Manual+"operate/quorum-lost.md), or delete the Machine")},
 		NeedsOperator: true,
 		Recheck:       later,
 	}

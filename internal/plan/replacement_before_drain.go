@@ -17,7 +17,7 @@ var replacementBeforeDrain = Rule{
 	Next:     "load balancers stop sending clients to the server, then its Node is drained",
 	Options: []string{
 		"check the joining Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server) and port 9345 of the registration address",
-		"if no host is free, add one, or with three or more servers set rolloutStrategy.rollingUpdate.maxSurge to 0",
+		useNoSurge,
 		"repair an unhealthy member, or delete its Machine: an unhealthy server may leave first",
 	},
 	decide: func(v *view) (model.Decision, bool) {

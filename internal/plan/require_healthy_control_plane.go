@@ -19,11 +19,11 @@ const RequireHealthyControlPlane = "require_healthy_control_plane"
 var requireHealthyControlPlane = Rule{
 	Name:     RequireHealthyControlPlane,
 	Activity: Repairing,
-	Why:      "Each change lowers the failure tolerance for a while. A cluster with an unhealthy server has none to spare.",
+	Why:      "Each change lowers the failure tolerance for a while, so all servers must be healthy first.",
 	Next:     "the change goes on once the server is healthy or replaced",
 	Options: []string{
 		"if the problem persists, repair the server, or delete its Machine: Drover replaces the server, a single server only with a second host",
-		"create a MachineHealthCheck, or set spec.remediation.unreachableSeconds",
+		replaceUnreachable,
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if v.createsMissing() {
@@ -114,7 +114,7 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 		unblock += "; if a change of the spec is the cause, set the spec back instead"
 	}
 	if failed && v.mustKeepVersion(m) {
-		unblock += "; a repair does not bring version " + v.ControlPlane.Version + ", because the server could not return from that version (docs/reference/rollout-order.md)"
+		unblock += "; a repair does not bring version " + v.ControlPlane.Version + ", because the server could not return from that version (" + model.Manual + "reference/rollout-order.md)"
 	}
 	remedies := []model.WaitRemedy{model.RemedyRepairServer}
 	if failed && !v.keepsOnlyMachine() {

@@ -27,7 +27,7 @@ func (v *view) problemOfAll() string {
 	case c.Replicas == 2:
 		return "spec.replicas is 2, and the restart of one of two etcd members costs the quorum"
 	case c.Datastore == model.Inaccessible:
-		return "Drover has no access to etcd, and can't check the quorum before a restart (docs/operate/external-datastore.md)"
+		return "Drover has no access to etcd, and can't check the quorum before a restart (" + model.Manual + "operate/external-datastore.md)"
 	default:
 		return ""
 	}
@@ -59,7 +59,7 @@ func (v *view) hasNoSpareHost() bool { return v.ControlPlane.Replicas+v.ControlP
 // server needs a second host, can't be taken back, and ends all changes in place.
 func (v *view) repairAdvice() string {
 	if v.keepsOnlyMachine() {
-		return "repair the server (docs/operate/in-place-fails.md); do not delete the only Machine without a second host"
+		return "repair the server (" + model.Manual + "operate/in-place-fails.md); do not delete the only Machine without a second host"
 	}
 	return "repair the server, or delete its Machine"
 }

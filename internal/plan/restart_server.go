@@ -11,7 +11,7 @@ var restartServer = Rule{
 	Activity: Restarting,
 	Why:      "RKE2 reads its version and its configuration only when the service starts.",
 	Next:     "the host applies the change, restarts RKE2 and reports the result",
-	Options:  []string{"no action is needed"},
+	Options:  []string{noAction},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {

@@ -53,10 +53,10 @@ func heldByWorker(w model.Wait, cause model.WaitCause) model.Wait {
 		w.Blockers[0].Unblock = "end the pause"
 		return forOperator(w, cause, model.RemedyResume)
 	case model.CausePrerequisite:
-		w.Blockers[0].Unblock = "correct what the message names (docs/operate/rotation-stuck.md)"
+		w.Blockers[0].Unblock = "correct what the message names (" + model.Manual + "operate/rotation-stuck.md)"
 		return forOperator(w, cause, model.RemedyCorrectBlocker, model.RemedyRepairWorker)
 	default:
-		w.Blockers[0].Unblock = "repair the worker, delete its Machine, or leave out the worker (docs/operate/rotation-stuck.md)"
+		w.Blockers[0].Unblock = "repair the worker, delete its Machine, or leave out the worker (" + model.Manual + "operate/rotation-stuck.md)"
 		return forOperator(w, model.CauseFailed, model.RemedyRepairWorker)
 	}
 }

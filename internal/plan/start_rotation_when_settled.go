@@ -36,7 +36,7 @@ func (v *view) rotationHeld() []model.Wait {
 		return nil
 	}
 	if r := v.Rotation; r.Started { // the record is lost
-		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation (docs/operate/rotation-stuck.md)"),
+		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation ("+model.Manual+"operate/rotation-stuck.md)"),
 			model.CauseFailed, model.RemedyCorrectBlocker)
 		w.Rule = StartRotationWhenSettled
 		w.Recheck = later

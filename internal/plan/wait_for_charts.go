@@ -50,7 +50,7 @@ var waitForCharts = Rule{
 			return wait(w)
 		}
 		if chart.Name != "" {
-			w.Blockers[0].Unblock = "correct the cause, or ignore the chart (docs/operate/in-place-fails.md)"
+			w.Blockers[0].Unblock = "correct the cause, or ignore the chart (" + model.Manual + "operate/in-place-fails.md)"
 		}
 		return wait(forOperator(w, model.CauseOverdue, model.RemedyCorrectBlocker))
 	},

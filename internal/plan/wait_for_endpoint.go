@@ -20,7 +20,7 @@ var waitForEndpoint = Rule{
 	Step:     LoadBalancers,
 	Next:     "the Machine controller drains the Node",
 	Options: []string{
-		"check that the load balancer has a healthy server whose Machine is not being deleted (docs/operate/unreachable.md)",
+		"check that the load balancer has a healthy server whose Machine is not being deleted (" + model.Manual + "operate/unreachable.md)",
 		"if a virtual IP is on a server whose API server does not work, stop the process that keeps the address there",
 	},
 	decide: func(v *view) (model.Decision, bool) {
@@ -72,7 +72,7 @@ func (v *view) withoutRoute(w model.Wait) model.Wait {
 	}
 	w.NeedsOperator = w.NeedsOperator || allDeleted || v.outageLasts()
 	w.Blockers = append(w.Blockers, v.endpointBlocker("if a server still runs, let the endpoint lead to that server, "+
-		"or allow connections from the management cluster to port 6443 of the servers (docs/operate/unreachable.md)"))
+		"or allow connections from the management cluster to port 6443 of the servers ("+model.Manual+"operate/unreachable.md)"))
 	return w.Because(model.CauseEndpoint, model.RemedyReconnect)
 }
 

@@ -37,7 +37,7 @@ var waitForHealthChecks = Rule{
 			NeedsOperator: slices.ContainsFunc(v.FailingChecks, func(c model.FailingCheck) bool { return c.Stuck }),
 		}
 		for _, c := range v.FailingChecks {
-			unblock := "wait until the check passes, repair the workload, or set the spec back (docs/operate/health-checks.md)"
+			unblock := "wait until the check passes, repair the workload, or set the spec back (" + model.Manual + "operate/health-checks.md)"
 			if c.Progressing {
 				unblock = "wait until the workload is rolled out"
 			}
@@ -64,7 +64,7 @@ func (v *view) needsHealth() bool {
 func (v *view) failingChecks() string {
 	failing := slices.DeleteFunc(slices.Clone(v.FailingChecks), func(c model.FailingCheck) bool { return c.Progressing })
 	if len(failing) == 0 {
-		return fmt.Sprintf("health check %s does not hold yet: %s", v.FailingChecks[0].Name, v.FailingChecks[0].Problem)
+		return fmt.Sprintf("health check %s does not pass yet: %s", v.FailingChecks[0].Name, v.FailingChecks[0].Problem)
 	}
 	text := fmt.Sprintf("health check %s fails: %s", failing[0].Name, failing[0].Problem)
 	if n := len(failing); n > 1 {

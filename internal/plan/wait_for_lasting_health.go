@@ -19,7 +19,7 @@ var waitForLastingHealth = Rule{
 	Why:      "A container in a crash loop is Ready for moments, and a workload may fail only some time after a change.",
 	Next:     "the change of the next server begins, or the rollout slot is released",
 	Options: []string{
-		"no action is needed, unless containers restart again and again: then correct the spec, or set the spec back",
+		"if containers restart again and again, correct the spec, or set the spec back",
 		"to wait less, lower spec.rollout.minHealthySeconds or spec.rollout.minHealthySecondsBetweenServers",
 	},
 	decide: func(v *view) (model.Decision, bool) {
@@ -34,10 +34,13 @@ var waitForLastingHealth = Rule{
 		return wait(model.Wait{
 			Cause: model.CauseHealth, Remedies: []model.WaitRemedy{model.RemedyChangeSpec, model.RemedyCorrectBlocker},
 			Message: message, Recheck: min(max(required-v.HealthyFor, soon), later),
-			Blockers: []model.Blocker{v.clusterBlocker("wait; if containers restart again and again, set the spec back (docs/operate/health-checks.md)")},
+			Blockers: []model.Blocker{v.clusterBlocker("wait; if containers restart again and again, set the spec back (" + model.Manual + "operate/health-checks.md)")},
 		})
 	},
 }
+
+// RequiredHealth returns how long the cluster must have been healthy before the next step of its rollout.
+func RequiredHealth(s model.Observation) time.Duration { return newView(&s).requiredHealth() }
 
 // requiredHealth returns the minimum of HealthyFor for the next step.
 func (v *view) requiredHealth() time.Duration {

@@ -18,7 +18,7 @@ var waitForMaintenanceWindow = Rule{
 		"A replacement that has begun is finished, and repairs do not wait.",
 	Next: "outdated servers are replaced or changed in place, one after the other, while the window is open",
 	Options: []string{
-		"no action is needed",
+		noAction,
 		"to begin now, add a window that is open to spec.rollout.windows, or remove the field",
 	},
 	decide: func(v *view) (model.Decision, bool) {

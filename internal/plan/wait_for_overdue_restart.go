@@ -18,7 +18,7 @@ var waitForOverdueRestart = Rule{
 	Why:      "A host whose API server does not start can't report. The server needs a repair or a replacement, and no other server may restart.",
 	Next:     "the change ends when the host reports, or when the Machine is deleted",
 	Options: []string{
-		"check RKE2 on the host: journalctl -u rke2-server (docs/operate/in-place-fails.md)",
+		"check RKE2 on the host: journalctl -u rke2-server (" + model.Manual + "operate/in-place-fails.md)",
 		"if the other servers have quorum, delete the Machine; never delete the Machine of the only server",
 		"if the change is the cause, set the spec back first: with the mode Prefer, Drover then replaces the server",
 	},
@@ -49,12 +49,12 @@ func skipsRemediationTooLong(c *model.Change) bool { return c.Overdue && c.Skips
 
 // wayOut says what ends the wait for a server that has not come back from its restart.
 func (v *view) wayOut(m *model.Machine) (string, []model.WaitRemedy) {
-	const repair = "repair RKE2 on the host (docs/operate/in-place-fails.md)"
+	const repair = "repair RKE2 on the host (" + model.Manual + "operate/in-place-fails.md)"
 	switch {
 	case v.restartOf(m).cause == forRotation:
 		return v.wayOutOfRotation(m)
 	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
-		return repair + ", or restore a snapshot (docs/operate/restore.md); do not delete the Machine, because etcd needs its member",
+		return repair + ", or restore a snapshot (" + model.Manual + "operate/restore.md); do not delete the Machine, because etcd needs its member",
 			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyRestore}
 	case m.Change.Desired:
 		return repair + ", or delete the Machine; if the change is the cause, set the spec back first",

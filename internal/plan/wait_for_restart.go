@@ -25,7 +25,7 @@ var waitForRestart = Rule{
 		}
 		if m.Change.Late {
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported, although its time for a healthy RKE2 has passed%s", m.Name, hostSays(m)),
-				"check the host: journalctl -u drover-task -u rke2-server (docs/operate/in-place-fails.md)"), model.CauseOverdue, model.RemedyRepairServer))
+				"check the host: journalctl -u drover-task -u rke2-server ("+model.Manual+"operate/in-place-fails.md)"), model.CauseOverdue, model.RemedyRepairServer))
 		}
 		message := fmt.Sprintf("Machine %s applies the change and restarts RKE2", m.Name)
 		if v.isAlone() {

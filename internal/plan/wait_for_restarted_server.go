@@ -17,8 +17,8 @@ var waitForRestartedServer = Rule{
 	Why:      "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
 	Next:     "the change ends, and the next server restarts",
 	Options: []string{
-		"if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (docs/operate/in-place-fails.md)",
-		"repair the server (docs/operate/in-place-fails.md), or delete its Machine if the other servers have quorum",
+		"if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (" + model.Manual + "operate/in-place-fails.md)",
+		"repair the server (" + model.Manual + "operate/in-place-fails.md), or delete its Machine if the other servers have quorum",
 	},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
@@ -49,7 +49,7 @@ var waitForRestartedServer = Rule{
 			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
 		case c.State == model.ChangeFailed && v.IsHealthy(m):
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reported the change as failed, and has not found RKE2 healthy since%s", m.Name, hostSays(m)),
-				"Drover asks the host again every minute; repair what the message names, correct the spec, or repeat the restart (docs/operate/in-place-fails.md)"),
+				"Drover asks the host again every minute; repair what the message names, correct the spec, or repeat the restart ("+model.Manual+"operate/in-place-fails.md)"),
 				model.CauseFailed, model.RemedyRepairServer, model.RemedyChangeSpec))
 		case c.State == model.ChangeFailed:
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after the change, and its host has not reverted the change%s", m.Name, hostSays(m)), wayOut),

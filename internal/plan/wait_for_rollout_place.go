@@ -15,7 +15,7 @@ var waitForRolloutSlot = Rule{
 	Next:     "the control plane takes a rollout slot, and its rollout begins",
 	Options: []string{
 		"if the wait names a cluster of an earlier wave, run kubectl drover explain for that cluster",
-		"kubectl drover status -A shows the rollouts that have a slot; a rollout that is stuck keeps its slot until you repair or revert the rollout",
+		"kubectl drover status -A shows the rollouts that have a slot; a rollout with a problem keeps its slot until you repair or revert the rollout",
 		"to get a slot sooner, set spec.rollout.order, or the annotation rollout-order that overrides it, to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed",
 	},
 	decide: func(v *view) (model.Decision, bool) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/connect"
@@ -61,7 +62,7 @@ func noMember(failures []error) error {
 		return errors.New("no etcd member responds: no Machine has a voter; restore a snapshot, or the copy of an earlier restore (a file restore-… in the bucket)")
 	case errors.Is(errors.Join(failures...), etcd.ErrNoConnection):
 		return fmt.Errorf("no etcd member responds: %w; a host accepts the connection, but etcd serves no clients after a restart without quorum: "+
-			"copy the database from that host or reset etcd by hand (docs/operate/restore-stuck.md), or restore a snapshot", errors.Join(failures...))
+			"copy the database from that host or reset etcd by hand ("+model.Manual+"operate/restore-stuck.md), or restore a snapshot", errors.Join(failures...))
 	case slices.ContainsFunc(failures, rejects):
 		return fmt.Errorf("no etcd member responds: %w; a host runs but refuses the connection, so etcd does not run there or a firewall rejects port 2379: "+
 			"check journalctl -u rke2-server on that host, or restore a snapshot", errors.Join(failures...))

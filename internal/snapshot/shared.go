@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 const (
@@ -14,7 +15,7 @@ const (
 	// Warning event on: RKE2ControlPlane.
 	sharedFolderEvent = "SharedFolder"
 	// sharedNote names no file, because each new file would cause a write of the status.
-	sharedNote = "The folder also contains snapshots of another cluster, or of an earlier Cluster with this name (docs/operate/bucket.md)"
+	sharedNote = "The folder also contains snapshots of another cluster, or of an earlier Cluster with this name (" + model.Manual + "operate/bucket.md)"
 )
 
 // reportShared tells the operator that the folder has a file of another cluster. The event

@@ -242,18 +242,31 @@ func (j *judge) withoutProblem(concerns []concern) Verdict {
 	switch {
 	case j.Decision.Settled() && len(concerns) == 0:
 		v.State = Settled
-	case j.Decision.Action == nil && isPlanned(v.Cause):
+	case j.Decision.Action == nil && IsPlanned(v.Cause):
 		v.State = Waiting
+	case v.Cause == model.CauseUnhealthy && j.newServerStarts():
+		v.Cause = model.CauseJoin
 	}
 	return v
 }
 
-func isPlanned(c model.WaitCause) bool {
+// newServerStarts reports whether the server that has joined last has not been healthy since. Its Node registers
+// before its static pods are ready. The timer for an unhealthy server runs nevertheless.
+func (j *judge) newServerStarts() bool {
+	if j.Last.State != Progressing || j.Last.Cause != model.CauseJoin || len(j.s.Machines) == 0 {
+		return false
+	}
+	newest := slices.MaxFunc(j.s.Machines, func(a, b model.Machine) int { return a.Created.Compare(b.Created) })
+	return !slices.ContainsFunc(j.s.Machines, func(m model.Machine) bool { return m.Name != newest.Name && !m.Deleting && j.s.IsUnhealthy(&m) })
+}
+
+// IsPlanned reports whether a wait with this cause may last for days without a problem.
+func IsPlanned(c model.WaitCause) bool {
 	return c == model.CauseWindow || c == model.CauseQueue || c == model.CauseTopology
 }
 
 // isIdle reports whether Drover changes no server now, and is not about to.
 func (j *judge) isIdle() bool {
-	works := func(w model.Wait) bool { return !isPlanned(w.Cause) && w.Cause != model.CauseHold }
+	works := func(w model.Wait) bool { return !IsPlanned(w.Cause) && w.Cause != model.CauseHold }
 	return j.Decision.Action == nil && !slices.ContainsFunc(j.Decision.Waits, works)
 }

@@ -2,8 +2,10 @@ package reference
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 )
 
@@ -27,6 +29,8 @@ func rulesPage() string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
+var manualLink = regexp.MustCompile(regexp.QuoteMeta(model.Manual) + `([\w/-]+\.md)(#[\w-]+)?`)
+
 func writeRule(b *strings.Builder, r plan.Rule) {
 	fmt.Fprintf(b, "## %s\n\n%s\n\n", r.Name, r.Why)
 	fmt.Fprintf(b, "- Activity: %s.\n", r.Activity)
@@ -39,7 +43,7 @@ func writeRule(b *strings.Builder, r plan.Rule) {
 	fmt.Fprintf(b, "- Next: %s.\n", r.Next)
 	for _, option := range r.Options {
 		// Markdown takes <cluster> for HTML.
-		fmt.Fprintf(b, "- You can: %s.\n", strings.ReplaceAll(option, "<", `\<`))
+		fmt.Fprintf(b, "- You can: %s.\n", manualLink.ReplaceAllString(strings.ReplaceAll(option, "<", `\<`), "[$1]($1$2)"))
 	}
 	b.WriteString("\n")
 }

@@ -54,7 +54,7 @@ func (a *Actor) specOf(ctx context.Context, s *scope.Scope, example model.Machin
 		return cp, previous.Object, nil
 	case current.Config.AgentConfig.AirGapped && current.Version != s.ControlPlane.Spec.Version:
 		return nil, nil, fmt.Errorf("failed to create a server with version %s: %s no longer exists, and the image of the next template may contain "+
-			"another release; create the template again, or let the rollout begin (docs/reference/rollout-order.md)", current.Version, previous)
+			"another release; create the template again, or let the rollout begin ("+model.Manual+"reference/rollout-order.md)", current.Version, previous)
 	default:
 		return cp, s.Template.Object, nil
 	}

@@ -48,6 +48,9 @@ type Options struct {
 	DryRunRestore func(context.Context, *scope.Scope) error
 	// AskSurvivors permits direct connections to etcd members to detect a lost quorum.
 	AskSurvivors bool
+	// AfterStart reads a workload cluster only after its start is on record. Until then, each request would last until its
+	// time-out. The manager must read earlier, because it records the start.
+	AfterStart bool
 	// SlotState returns whether a control plane whose rollout needs a slot has one, may take one, or waits. Nil means that
 	// there is no limit.
 	SlotState func(*controlplanev1.RKE2ControlPlane) model.Slot
@@ -188,6 +191,9 @@ func isDeleted(observed model.Observation) bool {
 func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool) workloadView {
 	if deletesAll || restore.RemovesPreviousServers(s) {
 		return workloadView{at: o.Now(), problem: "the workload cluster is not read while all servers are deleted"}
+	}
+	if o.AfterStart && !s.InitializedOnRecord() {
+		return workloadView{at: o.Now(), problem: "the cluster has not started yet"}
 	}
 	return o.reach(ctx, s)
 }

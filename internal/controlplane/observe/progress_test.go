@@ -38,7 +38,7 @@ func TestASlowRolloutOfAWorkloadIsAwaited(t *testing.T) {
 		seen := observe("1", minute/4+1, 19)
 		p.Expect(seen.FailingChecks).To(ConsistOf(HaveField("Progressing", true)))
 		p.Expect(seen.FailingFor).To(Equal(time.Duration(minute%4) * time.Minute))
-		p.Expect(plan.Decide(seen).Waits[0].Message).To(ContainSubstring("does not hold yet: Deployment shop/web is rolling out"))
+		p.Expect(plan.Decide(seen).Waits[0].Message).To(ContainSubstring("does not pass yet: Deployment shop/web is rolling out"))
 	}
 	p.Expect(observe("1", 20, 20).ProgressedAt).To(Equal(p.now), "the end")
 	p.Expect(observe("2", 1, 20).ProgressedAt).To(Equal(p.now), "the next rollout")

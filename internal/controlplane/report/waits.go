@@ -42,7 +42,10 @@ func (r reporter) waits() []controlplanev1.Wait {
 // because for some blockers the Observation only has the time at which it was made.
 func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 	var before controlplanev1.Wait
-	same := func(o controlplanev1.Wait) bool { return o.Rule == w.Rule && o.Machine == w.Machine }
+	same := func(o controlplanev1.Wait) bool {
+		isOtherJoin := w.Cause == model.CauseJoin && !slices.ContainsFunc(o.Blockers, func(b controlplanev1.Blocker) bool { return b.Name == w.Blockers[0].Name })
+		return o.Rule == w.Rule && o.Machine == w.Machine && !isOtherJoin
+	}
 	if i := slices.IndexFunc(r.ControlPlane.Status.Waits, same); i >= 0 {
 		before = r.ControlPlane.Status.Waits[i]
 	}

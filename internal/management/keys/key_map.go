@@ -9,6 +9,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // Finding is a key that does not have the intended effect.
@@ -111,7 +112,7 @@ func (p keyMap) unknown(name string) string {
 	case isNear:
 		return text + "you probably mean the " + k.sort() + " " + k.name + " of " + k.home()
 	case slices.Contains(prefixes, prefix):
-		return text + "docs/reference/annotations.md lists all keys"
+		return text + model.Manual + "reference/annotations.md lists all keys"
 	default:
 		return ""
 	}

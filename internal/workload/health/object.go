@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,6 +44,9 @@ func (o object) problem(check controlplanev1.HealthCheck, nodes readyNodes) prob
 	switch {
 	case check.SelectsPodOwners():
 		ofPods = ownerProblem(o.owner, o.pods, nodes, check)
+		if ofPods.text != "" {
+			ofPods.text += failedContainer(o.pods)
+		}
 	case check.Condition == "":
 		ofPods.text = "has no pods that Drover knows: set the condition of the check"
 	}
@@ -50,6 +54,35 @@ func (o object) problem(check controlplanev1.HealthCheck, nodes readyNodes) prob
 		return ofCondition
 	}
 	return ofPods
+}
+
+// failedContainer returns the end of a text that names the first pod with a container that can't run, empty for none.
+func failedContainer(pods []corev1.Pod) string {
+	var found []string
+	for _, pod := range pods {
+		for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			if reason := failure(c); reason != "" && pod.DeletionTimestamp == nil {
+				found = append(found, fmt.Sprintf(" (pod %s: %s)", pod.Name, shorten.To(longestReason, reason)))
+			}
+		}
+	}
+	if len(found) == 0 {
+		return ""
+	}
+	return slices.Min(found)
+}
+
+// failure returns why a container does not run, empty during its ordinary start. A container in a crash loop is
+// terminated for a part of the time, and keeps one reason here.
+func failure(c corev1.ContainerStatus) string {
+	switch waiting, ended := c.State.Waiting, c.State.Terminated; {
+	case waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing":
+		return waiting.Reason
+	case ended != nil && ended.ExitCode != 0 && c.RestartCount > 0:
+		return "CrashLoopBackOff"
+	default:
+		return ""
+	}
 }
 
 // The ranks of problems, from harmless to bad.
