@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"fmt"
+	"strings"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/pflag"
@@ -12,6 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/internal/plugin/operate"
+	"github.com/drover-project/drover/internal/plugin/permission"
 )
 
 // access is the kubeconfig, chosen by the rules of kubectl.
@@ -27,18 +31,44 @@ func (a *access) add(flags *pflag.FlagSet) {
 	clientcmd.BindOverrideFlags(&a.overrides, flags, clientcmd.RecommendedConfigOverrideFlags(""))
 }
 
-// open returns a session for a Cluster in the chosen namespace. Nothing is read
-// yet.
-func (a *access) open(cluster string) (*inspect.Session, error) {
-	config, key, err := a.load(cluster)
+// open returns a session for the Cluster that has a name, or whose control plane has that name.
+func (a *access) open(ctx context.Context, name string) (*inspect.Session, error) {
+	_, s, err := a.resolve(ctx, name)
+	return s, err
+}
+
+// resolve is open, and also returns the chosen management cluster.
+func (a *access) resolve(ctx context.Context, name string) (*rest.Config, *inspect.Session, error) {
+	config, key, err := a.load(name)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return inspect.NewSession(config, key)
+	s, err := inspect.NewSession(config, key)
+	if err != nil {
+		return nil, nil, err
+	}
+	return config, s, s.Resolve(ctx)
+}
+
+// newWriter returns a client that may write, and the recorder of its missing permissions.
+func newWriter(config *rest.Config) (client.Client, *permission.Recorder, error) {
+	config, denied := recorded(config)
+	// The checks show the warnings of admission.
+	config.WarningHandler = rest.NoWarnings{}
+	c, err := operate.NewClient(config)
+	return c, denied, err
+}
+
+// recorded returns a copy of a configuration whose missing permissions are recorded.
+func recorded(config *rest.Config) (*rest.Config, *permission.Recorder) {
+	config, denied := rest.CopyConfig(config), &permission.Recorder{}
+	config.UserAgent = inspect.UserAgent
+	denied.Watch(permission.Management, config)
+	return config, denied
 }
 
 // load returns the chosen management cluster, and the key of a Cluster in the chosen
-// namespace.
+// namespace. The name may have the form NAMESPACE/NAME, which the commands print.
 func (a *access) load(cluster string) (*rest.Config, client.ObjectKey, error) {
 	// Log lines of libraries would disturb the output. Errors are returned anyway.
 	log.SetLogger(logr.Discard())
@@ -51,6 +81,12 @@ func (a *access) load(cluster string) (*rest.Config, client.ObjectKey, error) {
 	namespace, _, err := kubeconfig.Namespace()
 	if err != nil {
 		return nil, client.ObjectKey{}, fmt.Errorf("kubeconfig: %w", err)
+	}
+	if own, name, hasNamespace := strings.Cut(cluster, "/"); hasNamespace {
+		if flag := a.overrides.Context.Namespace; own == "" || name == "" || (flag != "" && flag != own) {
+			return nil, client.ObjectKey{}, fmt.Errorf("%q is no name of a cluster in the chosen namespace: use NAME, or NAMESPACE/NAME without -n", cluster)
+		}
+		namespace, cluster = own, name
 	}
 	return config, client.ObjectKey{Namespace: namespace, Name: cluster}, nil
 }

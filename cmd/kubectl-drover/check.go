@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,20 +13,43 @@ import (
 
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/check/gather"
-	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/inspect"
-	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload"
 )
+
+// checkFlags are the flags of the checks before an upgrade.
+type checkFlags struct {
+	timeouts workload.Timeouts
+	version  string
+	options  check.Options
+}
+
+func (k *checkFlags) add(c *cobra.Command) {
+	flags := c.Flags()
+	k.timeouts.AddFlags(flags, inspect.DefaultCall)
+	flags.StringVar(&k.version, "version", "", "RKE2 version after the upgrade, such as v1.36.3+rke2r2 or 1.36.3r2 (required)")
+	flags.DurationVar(&k.options.MinUptime, "min-api-uptime", 24*time.Hour, "Minimum uptime of each API server for a pass of removed-apis: a restart resets the metric")
+	flags.DurationVar(&k.options.MaxSnapshotAge, "max-snapshot-age", 24*time.Hour, "Maximum age of the newest snapshot without a warning")
+	flags.StringSliceVar(&k.options.Skip, "skip", nil, "Checks to leave out: "+strings.Join(check.Names(), ", "))
+	_ = c.RegisterFlagCompletionFunc("skip", cobra.FixedCompletions(check.Names(), cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+}
+
+func (k *checkFlags) validate() (err error) {
+	if k.version == "" {
+		return errors.New("--version is required: name the RKE2 version after the upgrade, for example --version v1.36.3+rke2r1")
+	}
+	if k.options.Target, err = parseVersion(k.version); err != nil {
+		return err
+	}
+	return errors.Join(k.options.Validate(), k.timeouts.Validate())
+}
 
 // checking holds the flags of check.
 type checking struct {
 	fleetFlags
-	output   output
-	timeouts workload.Timeouts
-	version  string
-	options  check.Options
-	strict   bool
+	checkFlags
+	output output
+	strict bool
 }
 
 func checkHelp() string {
@@ -83,7 +105,7 @@ func checkCommand() *cobra.Command {
 			if len(args) == 0 {
 				return k.fleet(ctx, cmd.OutOrStdout())
 			}
-			s, err := k.access.open(args[0])
+			s, err := k.access.open(ctx, args[0])
 			if err != nil {
 				return err
 			}
@@ -91,36 +113,23 @@ func checkCommand() *cobra.Command {
 		},
 	}
 	flags := c.Flags()
-	k.add(flags)
+	k.fleetFlags.add(flags)
+	k.checkFlags.add(c)
 	k.output.add(flags)
-	k.timeouts.AddFlags(flags, inspect.DefaultCall)
 	flags.Lookup("all-namespaces").Usage = "Check the clusters of all namespaces"
-	flags.StringVar(&k.version, "version", "", "RKE2 version after the upgrade (required)")
-	flags.DurationVar(&k.options.MinUptime, "min-api-uptime", 24*time.Hour, "Minimum uptime of each API server for a pass of removed-apis: a restart resets the metric")
-	flags.DurationVar(&k.options.MaxSnapshotAge, "max-snapshot-age", 24*time.Hour, "Maximum age of the newest snapshot without a warning")
-	flags.StringSliceVar(&k.options.Skip, "skip", nil, "Checks to leave out: "+strings.Join(check.Names(), ", "))
 	flags.BoolVar(&k.strict, "strict", false, "Exit with 4 also for a warning")
-	_ = c.RegisterFlagCompletionFunc("skip", cobra.FixedCompletions(check.Names(), cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return c
 }
 
 // validate checks the command line before anything is read.
-func (k *checking) validate(args []string) (err error) {
-	choosesMany := k.allNamespaces || k.selector != ""
-	switch {
-	case len(args) > 0 && choosesMany:
-		return errors.New("name a CLUSTER, or choose clusters with -A or -l, but not both")
-	case len(args) > 0 && args[0] == "":
-		return errors.New("the name of the CLUSTER is empty")
-	case len(args) == 0 && !choosesMany && k.access.overrides.Context.Namespace == "":
-		return errors.New("name a CLUSTER, or choose clusters with -A, -n or -l")
-	case k.version == "":
-		return errors.New("--version is required: name the RKE2 version after the upgrade, for example --version v1.36.3+rke2r1")
+func (k *checking) validate(args []string) error {
+	// Unlike the commands that write, check takes a namespace alone for all its clusters.
+	if choosesNamespace := len(args) == 0 && k.access.overrides.Context.Namespace != ""; !choosesNamespace {
+		if err := k.checkChoice(args); err != nil {
+			return err
+		}
 	}
-	if k.options.Target, err = version.Parse(k.version); err != nil {
-		return fmt.Errorf("--version: %w", err)
-	}
-	return errors.Join(k.options.Validate(), k.output.check(), k.timeouts.Validate())
+	return errors.Join(k.checkFlags.validate(), k.output.check())
 }
 
 func (k *checking) one(ctx context.Context, s *inspect.Session, out io.Writer) error {
@@ -138,29 +147,11 @@ func (k *checking) one(ctx context.Context, s *inspect.Session, out io.Writer) e
 	return k.outcome(report)
 }
 
-// fleet checks the chosen clusters. No cluster is a failure, so that a wrong selector does not pass a pipeline.
+// fleet checks the chosen clusters.
 func (k *checking) fleet(ctx context.Context, out io.Writer) error {
-	config, filter, err := k.load("")
+	config, keys, err := k.choose(ctx, nil)
 	if err != nil {
 		return err
-	}
-	source, err := fleet.NewSource(config, filter)
-	if err != nil {
-		return err
-	}
-	clusters, err := source.List(ctx)
-	if err != nil {
-		return err
-	}
-	if len(clusters) == 0 {
-		return fmt.Errorf("found %s", nothing(filter))
-	}
-	var keys []client.ObjectKey
-	// The list begins with the clusters that need an operator, which may use up their timeouts.
-	for _, c := range slices.Backward(clusters) {
-		if key := (client.ObjectKey{Namespace: c.Namespace, Name: c.Name}); !slices.Contains(keys, key) {
-			keys = append(keys, key)
-		}
 	}
 	return k.many(ctx, keys, func(key client.ObjectKey) (*inspect.Session, error) { return inspect.NewSession(config, key) }, out)
 }
@@ -185,7 +176,7 @@ func (k *checking) many(ctx context.Context, keys []client.ObjectKey, open func(
 		}
 		cluster := check.Judge(k.options, facts)
 		clusters = append(clusters, cluster)
-		if _, err := io.WriteString(rows, table.Rows(cluster)); err != nil {
+		if _, err := io.WriteString(rows, fitted(out, table.Rows(cluster))); err != nil {
 			return err
 		}
 	}

@@ -118,7 +118,7 @@ func (w *checked) routed(s *inspect.Session) *inspect.Session {
 // question returns the flags for a release. The API server has just started.
 func question(release string) *checking {
 	target, _ := version.Parse(release)
-	return &checking{output: output{format: "json"}, options: check.Options{Target: target, MaxSnapshotAge: 24 * time.Hour}}
+	return &checking{output: output{format: "json"}, checkFlags: checkFlags{options: check.Options{Target: target, MaxSnapshotAge: 24 * time.Hour}}}
 }
 
 // answer is the JSON output and the exit code.

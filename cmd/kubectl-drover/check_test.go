@@ -39,7 +39,7 @@ func TestCheckRefusesBadInput(t *testing.T) {
 	for args, want := range map[string]string{
 		"c":                               "--version is required",
 		"c --version latest":              "expected vX.Y.Z+rke2rN",
-		"c --version v1.36.3":             "expected vX.Y.Z+rke2rN",
+		"c --version v1.36":               "expected vX.Y.Z+rke2rN",
 		v:                                 "name a CLUSTER",
 		"c -A" + v:                        "not both",
 		"c -l a=b" + v:                    "not both",

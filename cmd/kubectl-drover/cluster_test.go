@@ -64,7 +64,7 @@ func (w *fixture) withAllRights(t *testing.T) {
 	err := (&explaining{}).once(t.Context(), w.session(), &out)
 	g.Expect(err).To(MatchError(errInProgress))
 	g.Expect(out.String()).To(And(
-		ContainSubstring("Cluster demo/c, control plane cp, v1.36.3+rke2r1: rolling out, in progress"),
+		HavePrefix("Rolling out. Nothing needs you.\nCluster     demo/c, control plane cp, v1.36.3+rke2r1\n"),
 		ContainSubstring("server 1 of 3 is being replaced"),
 		ContainSubstring("3 voters, 3 healthy, failure tolerance 1"),
 		ContainSubstring("create a Machine (replacement of an outdated server) [rule replace_outdated_server]"),
@@ -242,7 +242,7 @@ func (w *fixture) watch(t *testing.T) {
 	w.set(t, func() { w.cluster.Spec.Paused = ptr.To(true) })
 	g.Eventually(out.String).WithTimeout(time.Minute).Should(ContainSubstring("has spec.paused: true"))
 	w.set(t, func() { w.cluster.Spec.Paused = nil })
-	g.Eventually(func() int { return strings.Count(out.String(), "Cluster demo/c, control plane") }).WithTimeout(time.Minute).Should(Equal(3))
+	g.Eventually(func() int { return strings.Count(out.String(), "demo/c, control plane") }).WithTimeout(time.Minute).Should(Equal(3))
 	cancel()
 	g.Eventually(ended).WithTimeout(time.Minute).Should(Receive(MatchError(errBlocked)))
 }

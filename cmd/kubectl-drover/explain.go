@@ -27,10 +27,9 @@ what comes next, and what you can do. The command makes the same observation as 
 the same planner, and never writes. If you may not read an object, the command lists the missing
 permission, and shows the waits that the manager has reported.
 
-The first line names the current operation, or a fault that matters more: a lost or unknown quorum,
-an alarm of etcd, an unreachable cluster or a deleted Node. The line ends with the state: "settled",
-"in progress", "blocked" or "paused". With -o json, the command prints all facts, such as "state"
-and "runbook".`, termList("Lines", explain.Headings()), `Blockers:
+The first line says what happens, and whether you are needed. "Nothing needs you yet" means that
+something is unusual, and may pass. With -o json, the command prints all facts, such as "runbook",
+"needsOperator" and the "state": "settled", "in progress", "blocked" or "paused".`, termList("Lines", explain.Headings()), `Blockers:
 The command looks for blockers in the management cluster and in the workload cluster:
 
 - For a foreign hook, the annotation with its owner.
@@ -48,7 +47,7 @@ explain, members and plan wait 2 seconds for each request, unless you set --work
 While the restore is in progress, explain prints "down as expected" instead of the connection
 errors, which -o json keeps. The same applies while the only server restarts for a change in place,
 until the restart is overdue.`, exitCodes(map[int]string{
-		0:           "The control plane matches its spec, and all servers are healthy.",
+		0:           "The control plane matches its spec, and all servers are healthy. There may be warnings.",
 		exitFailure: "The command has failed: no connection, no such cluster, or a missing permission.",
 		exitInProgress: "In progress: nothing needs you yet. A drain without progress, or an action that keeps failing, gives 4 after 5 minutes. " +
 			"The wait for a maintenance window or a rollout slot can last for days.",

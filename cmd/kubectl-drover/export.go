@@ -67,7 +67,7 @@ func exportCommand() *cobra.Command {
 	var f exportFlags
 	c := &cobra.Command{
 		Use:   "export CLUSTER --output-file FILE",
-		Short: "Write one file with what a restore in a new management cluster needs",
+		Short: "Write the file that a disaster recovery needs",
 		Long:  exportHelp(),
 		Example: "  kubectl drover export prod -n shop --output-file prod.yaml\n  age-keygen -o key.txt  # once\n" +
 			"  kubectl drover export prod -n shop --output-file prod.yaml.age --recipient \"$(age-keygen -y key.txt)\"",
@@ -92,7 +92,7 @@ func (f *exportFlags) run(cmd *cobra.Command, cluster string) error {
 	case strings.HasSuffix(f.file, ".age") && len(recipients) == 0:
 		return fmt.Errorf("%s would not be encrypted: set --recipient, or choose another name", f.file)
 	}
-	s, err := f.access.open(cluster)
+	s, err := f.access.open(cmd.Context(), cluster)
 	if err != nil {
 		return err
 	}

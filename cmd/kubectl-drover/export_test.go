@@ -83,10 +83,11 @@ func TestExport(t *testing.T) {
 	}
 	fails(run(all, "unknown", file), `"unknown" not found`)
 	fails(run(noSecrets, "c", file), "missing permission: get secrets")
-	fails(run(all, "c", ""), "name the file with --output-file")
+	fails(run(all, "c", ""), "--output-file is empty")
 	fails(run(all, "c", "--recipient="+first.Recipient().String()), "looks like a flag")
 	fails(run(all, "c", file+".age"), "would not be encrypted")
-	for _, key := range []string{"", "age1wrong", "# comment", first.String()} {
+	fails(run(all, "c", file, "--recipient", ""), "--recipient is empty")
+	for _, key := range []string{"age1wrong", "# comment", first.String()} {
 		fails(run(all, "c", file, "--recipient", key), "recipient 1 is not a public key of age")
 	}
 	fails(run(all, "c", file, "--recipient", first.Recipient().String(), "--recipient", hybrid.Recipient().String()), "failed to encrypt")

@@ -5,8 +5,10 @@ package main
 // that ends with a colon is the title of a section.
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +16,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/screen"
 )
 
 // helpWidth is the maximum length of a line of a help.
@@ -47,16 +51,53 @@ func exitCodes(meanings map[int]string) string {
 
 // hanging returns a text after a prefix. Further lines begin below the first word.
 func hanging(prefix, text string) string {
-	var lines []string
-	line := prefix
-	for word := range strings.FieldsSeq(text) {
-		if len(line) > len(prefix) && len(line)+len(word) > helpWidth {
-			lines = append(lines, strings.TrimRight(line, " "))
-			line = strings.Repeat(" ", len(prefix))
+	return strings.Join(screen.Wrap(prefix, text, helpWidth), "\n")
+}
+
+var (
+	// titleLine matches the title of a section.
+	titleLine = regexp.MustCompile(`(?m)^([A-Z][\w ]{1,30}):\n`)
+	// entryStart matches the beginning of a term, or of an item of a list.
+	entryStart = regexp.MustCompile(`^(  \S+( \S+)*  +|- |\d\. )`)
+	pagePath   = regexp.MustCompile(`(^|[\s(])docs/`)
+)
+
+// linked returns a text with links in the place of the paths of pages.
+func linked(text string) string { return pagePath.ReplaceAllString(text, "${1}"+model.Manual) }
+
+// displayed returns a help with links, in lines of a width.
+func displayed(long string, width int) string {
+	var out []string
+	for block := range strings.SplitSeq(linked(long), "\n\n") {
+		title := titleLine.FindString(block)
+		if !strings.HasPrefix(block, title) {
+			title = ""
 		}
-		line += word + " "
+		var entries, lines []string
+		for line := range strings.SplitSeq(strings.TrimPrefix(block, title), "\n") {
+			if len(entries) == 0 || entryStart.MatchString(line) {
+				entries = append(entries, line)
+			} else {
+				entries[len(entries)-1] += "\n" + line
+			}
+		}
+		for _, entry := range entries {
+			prefix := entryStart.FindString(entry)
+			if isCode := strings.HasPrefix(entry, "    "); isCode {
+				lines = append(lines, entry)
+			} else {
+				lines = append(lines, screen.Wrap(prefix, strings.TrimPrefix(entry, prefix), width)...)
+			}
+		}
+		out = append(out, title+strings.Join(lines, "\n"))
 	}
-	return strings.Join(append(lines, strings.TrimRight(line, " ")), "\n")
+	return strings.Join(out, "\n\n")
+}
+
+// widthOf returns the width of the help of a command.
+func widthOf(c *cobra.Command) int {
+	columns, _ := terminalSize(c.OutOrStdout())
+	return min(cmp.Or(columns, helpWidth), helpWidth)
 }
 
 // kubectlFlags returns the flags that choose the management cluster, which most commands have.
@@ -83,15 +124,17 @@ func ownFlags(c *cobra.Command) (own *pflag.FlagSet, hasKubectlFlags bool) {
 func setUsage(root *cobra.Command) {
 	cobra.AddTemplateFunc("flagUsages", func(c *cobra.Command) string {
 		own, hasKubectlFlags := ownFlags(c)
-		text := own.FlagUsagesWrapped(helpWidth)
+		text := linked(own.FlagUsagesWrapped(widthOf(c)))
 		switch {
 		case !c.HasParent():
-			return text + "\nFlags of kubectl, for each command that reads a cluster:\n" + kubectlFlags().FlagUsagesWrapped(helpWidth)
+			return text + "\nFlags of kubectl, for each command that reads a cluster:\n" + kubectlFlags().FlagUsagesWrapped(widthOf(c))
 		case hasKubectlFlags:
-			return text + "\nThe flags of kubectl, such as -n, --context and --kubeconfig, apply too: \"kubectl drover --help\"."
+			return text + "\nThe flags of kubectl, such as -n and --context, apply too: kubectl drover --help"
 		default:
 			return text
 		}
 	})
+	cobra.AddTemplateFunc("displayed", func(c *cobra.Command) string { return displayed(cmp.Or(c.Long, c.Short), widthOf(c)) })
+	root.SetHelpTemplate("{{displayed .}}\n\n{{.UsageString}}")
 	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".LocalFlags.FlagUsages", "flagUsages .", 1))
 }

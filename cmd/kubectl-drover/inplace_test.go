@@ -22,6 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/internal/plugin/manifest"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/test/clustertest"
 )
@@ -29,11 +30,11 @@ import (
 const manifestHead = "apiVersion: controlplane.cluster.x-k8s.io/v1beta2\nkind: RKE2ControlPlane\nmetadata: {name: cp}\n"
 
 // planned returns the JSON of a plan.
-func (w *fixture) planned(t *testing.T, p inspect.Proposal, manifest string) (inspect.Outlook, error) {
+func (w *fixture) planned(t *testing.T, p inspect.Proposal, text string) (inspect.Outlook, error) {
 	g := NewWithT(t)
 	var err error
-	if manifest != "" {
-		p.Manifest, err = readManifest("-", strings.NewReader(manifest))
+	if text != "" {
+		p.Manifest, err = manifest.Read(strings.NewReader(text), "input")
 		g.Expect(err).NotTo(HaveOccurred())
 	}
 	var out bytes.Buffer
@@ -81,7 +82,8 @@ func (w *fixture) planInPlace(t *testing.T) {
 	kubeconfig, file := w.operator("planner", reading...), filepath.Join(t.TempDir(), "cp.yaml")
 	g.Expect(os.WriteFile(file, []byte(manifestHead+"spec: {release: v1}"), 0o600)).To(Succeed())
 	for flag, want := range map[string]string{
-		"--in-place=prefer": "choose Never, Prefer or Require", "--filename=" + file: `unknown field "spec.release"`, "--filename=": "failed to read the manifest",
+		"--version=": "--version is empty", "--version=1.36": "is not an RKE2 version",
+		"--in-place=prefer": "choose Never, Prefer or Require", "--filename=" + file: `unknown field "spec.release"`, "--filename=": "--filename is empty",
 	} {
 		_, err := command(t, "plan", "c", "-n", clustertest.Namespace, "--kubeconfig", kubeconfig, flag)
 		g.Expect(err).To(MatchError(ContainSubstring(want)))

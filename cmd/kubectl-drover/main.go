@@ -3,17 +3,16 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"github.com/drover-project/drover/internal/buildinfo"
+	"github.com/drover-project/drover/internal/input/duration"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plugin/rollout"
 )
 
 // Errors that set an exit code. The result has already been printed.
@@ -33,10 +32,13 @@ const (
 	exitUnknown    = 5
 )
 
-const rootHelp = `Inspect, back up and restore RKE2 control planes that Drover manages, and rotate their secrets.
+const rootHelp = `Upgrade, inspect, back up and restore RKE2 clusters that Drover manages.
 
-All commands use your kubeconfig and your permissions (docs/reference/permissions.md). Only
-snapshot, restore and rotate change a cluster.
+All commands use your kubeconfig and your permissions (docs/reference/permissions.md). Only upgrade,
+hold, resume, snapshot, restore and rotate change a cluster.
+
+CLUSTER is the name of a Cluster or of its control plane, also as NAMESPACE/NAME. Durations may have
+days, as in 1d12h. An empty value is an error.
 
 The commands that reach a workload cluster have the manager's flags for timeouts. Their default of
 --workload-call-timeout is longer, because their first request also opens the connection.
@@ -52,11 +54,9 @@ For completion in the shell, put an executable file kubectl_complete-drover into
 The manual is at ` + model.Manual
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := root().ExecuteContext(ctx)
-	stop()
+	err := execute(root(), os.Args[1:])
 	if err != nil && code(err) == exitFailure {
-		fmt.Fprint(os.Stderr, errorText(err))
+		fmt.Fprint(os.Stderr, fitted(os.Stderr, errorText(err)))
 	}
 	os.Exit(code(err))
 }
@@ -68,11 +68,11 @@ func code(err error) int {
 		return 0
 	case errors.Is(err, errViolation):
 		return exitViolation
-	case errors.Is(err, errInProgress):
+	case errors.Is(err, errInProgress), errors.Is(err, rollout.ErrInProgress):
 		return exitInProgress
-	case errors.Is(err, errBlocked):
+	case errors.Is(err, errBlocked), errors.Is(err, rollout.ErrNeedsOperator):
 		return exitBlocked
-	case errors.Is(err, errUnknown):
+	case errors.Is(err, errUnknown), errors.Is(err, rollout.ErrUnknown):
 		return exitUnknown
 	default:
 		return exitFailure
@@ -82,15 +82,27 @@ func code(err error) int {
 func root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "kubectl-drover",
-		Short:         "Inspect, back up and restore RKE2 control planes that Drover manages, and rotate their secrets",
+		Short:         "Upgrade, inspect, back up and restore RKE2 clusters that Drover manages",
 		Long:          rootHelp,
 		Version:       buildinfo.Get().Text(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl drover"},
 	}
-	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand(), versionCommand())
-	c.AddCommand(checkCommand(), migrationCommand(), exportCommand(), rotateCommand(), statusCommand(), uiCommand())
+	c.PersistentPreRunE = refuseEmpty
+	group := func(title string, commands ...*cobra.Command) {
+		c.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+		for _, command := range commands {
+			command.GroupID = title
+			duration.UseIn(command.Flags())
+			c.AddCommand(command)
+		}
+	}
+	group("Upgrade", upgradeCommand(), checkCommand(), planCommand(), holdCommand(), resumeCommand())
+	group("Inspect", statusCommand(), explainCommand(), membersCommand(), uiCommand())
+	group("Backup and secrets", snapshotCommand(), restoreCommand(), exportCommand(), rotateCommand())
+	group("Installation", doctorCommand(), migrationCommand(), versionCommand())
+	group("Advanced", simulateCommand(), replayCommand())
 	c.SetVersionTemplate("{{.Version}}")
 	setUsage(c)
 	return c

@@ -20,13 +20,13 @@ func membersHelp() string {
 server of the workload cluster. The command needs the Secrets CLUSTER-kubeconfig and CLUSTER-etcd.`, exitCodes(map[int]string{
 		0:              "All members are healthy voters, or the cluster has an external datastore.",
 		exitFailure:    "The command has failed.",
-		exitInProgress: "A member is joining.",
+		exitInProgress: "A member is joining, or the cluster has not started yet.",
 		exitBlocked:    "A member is unhealthy or unreachable, or the list can't be read.",
 	}))
 }
 
 func membersCommand() *cobra.Command {
-	l := &listing{}
+	l := &listing{clusterFlags{output: output{keepsLines: true}}}
 	return l.command(&cobra.Command{
 		Use:     "members CLUSTER",
 		Short:   "List the etcd members and the failure tolerance",
@@ -49,6 +49,8 @@ func (l *listing) run(ctx context.Context, s *inspect.Session, out io.Writer) er
 	switch joining, unhealthy := members.Unsettled(); {
 	case v.Observation.ControlPlane.Datastore == model.External:
 		return nil
+	case !v.Observation.ControlPlane.Initialized:
+		return errInProgress
 	case !members.Has, unhealthy:
 		return errBlocked
 	case joining:

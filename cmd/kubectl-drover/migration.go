@@ -2,8 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +14,7 @@ import (
 type migrationFlags struct {
 	access   access
 	output   output
-	file     string
+	files    manifest.Files
 	accepted []string
 }
 
@@ -64,7 +62,7 @@ func migrationCommand() *cobra.Command {
 	}
 	f.access.add(c.Flags())
 	f.output.add(c.Flags())
-	c.Flags().StringVarP(&f.file, "filename", "f", "", "`FILE` with the CRDs of the release of Drover that you install (required)")
+	addFiles(c.Flags(), &f.files, "the CRDs of the release of Drover that you install")
 	c.Flags().StringSliceVar(&f.accepted, "accept-loss", nil, "Only warn about these fields or CRDs, as the output names them")
 	return c
 }
@@ -73,7 +71,7 @@ func (f *migrationFlags) run(cmd *cobra.Command) error {
 	if err := f.output.check(); err != nil {
 		return err
 	}
-	ours, err := f.definitions()
+	ours, err := f.definitions(cmd)
 	if err != nil {
 		return err
 	}
@@ -95,18 +93,13 @@ func (f *migrationFlags) run(cmd *cobra.Command) error {
 	return map[migration.Result]error{migration.InProgress: errInProgress, migration.Unknown: errUnknown, migration.Blocked: errBlocked}[report.Result]
 }
 
-func (f *migrationFlags) definitions() (migration.Definitions, error) {
-	if f.file == "" {
+func (f *migrationFlags) definitions(cmd *cobra.Command) (migration.Definitions, error) {
+	if f.files.IsEmpty() {
 		return nil, errors.New("name drover.yaml of the release with -f")
 	}
-	file, err := os.Open(f.file)
+	objects, err := f.files.Read(cmd.Context(), cmd.InOrStdin())
 	if err != nil {
 		return nil, err
-	}
-	defer file.Close() //nolint:errcheck // only read
-	objects, err := manifest.Read(file)
-	if err != nil {
-		return nil, fmt.Errorf("failed to read %s: %w", f.file, err)
 	}
 	return migration.DefinitionsIn(objects)
 }

@@ -99,7 +99,10 @@ func (w *beforeMigration) with(t *testing.T, text string) *unstructured.Unstruct
 func (w *beforeMigration) check(flags ...string) (exit int, output string) {
 	c, out := root(), &bytes.Buffer{}
 	c.SetOut(out)
-	c.SetArgs(append([]string{"check-migration", "--kubeconfig", w.kubeconfig, "-f", w.file}, flags...))
+	if !slices.Contains(flags, "-f") {
+		flags = append(flags, "-f", w.file)
+	}
+	c.SetArgs(append([]string{"check-migration", "--kubeconfig", w.kubeconfig}, flags...))
 	err := c.ExecuteContext(w.Context())
 	if code(err) == exitFailure {
 		out.WriteString(err.Error())
@@ -137,7 +140,7 @@ func TestCheckMigration(t *testing.T) {
 	})
 	t.Run("wrong file", func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "empty.yaml")
-		NewWithT(t).Expect(os.WriteFile(file, []byte("{apiVersion: v1, kind: Namespace}"), 0o600)).To(Succeed())
+		NewWithT(t).Expect(os.WriteFile(file, []byte("{apiVersion: v1, kind: Namespace, metadata: {name: a}}"), 0o600)).To(Succeed())
 		w.expect(t, exitFailure, "the file lacks the CRD rke2configs.bootstrap.cluster.x-k8s.io", "-f", file)
 	})
 	t.Run("versions", w.judgesVersions)

@@ -3,15 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/plugin/operate"
-	"github.com/drover-project/drover/internal/plugin/permission"
 )
 
 // operating adds the flags of a command that creates an object, and runs the command for
@@ -23,26 +20,17 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 	c.Flags().BoolVar(&options.Wait, "wait", true, "Follow the progress until the end. With --wait=false, end after the creation of the object")
 	c.Flags().DurationVar(&options.Timeout, "timeout", time.Hour, "Maximum time to wait for each object, 0 for no limit")
 	c.Args = cobra.ExactArgs(1)
+	c.Annotations = map[string]string{endsItself: ""}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		if options.Timeout < 0 {
 			return fmt.Errorf("--timeout %s: must not be negative", options.Timeout)
 		}
-		config, key, err := a.load(args[0])
+		config, inspector, err := a.resolve(cmd.Context(), args[0])
 		if err != nil {
 			return err
 		}
-		denied := &permission.Recorder{}
-		inspector, err := inspect.NewSession(config, key)
-		if err != nil {
-			return err
-		}
-		config.UserAgent = inspect.UserAgent
-		denied.Watch(permission.Management, config)
-		var terminal io.Reader
-		if isTerminal(cmd.InOrStdin()) {
-			terminal = cmd.InOrStdin()
-		}
-		o, err := operate.New(config, key, operate.NewConsole(terminal, cmd.OutOrStdout()))
+		config, denied := recorded(config)
+		o, err := operate.New(config, inspector.Key, consoleOf(cmd))
 		if err != nil {
 			return err
 		}
@@ -70,7 +58,7 @@ func snapshotCommand() *cobra.Command {
 	var policy controlplanev1.SnapshotDeletionPolicy
 	c := operating(&cobra.Command{
 		Use:     "snapshot CLUSTER",
-		Short:   "Take a snapshot of etcd, and store the snapshot in the bucket",
+		Short:   "Take a snapshot of etcd, and store it in the bucket",
 		Long:    snapshotHelp(),
 		Example: "  kubectl drover snapshot prod -n shop\n  kubectl drover snapshot prod --name before-1.37 --deletion-policy Delete",
 		PreRunE: func(*cobra.Command, []string) error {
@@ -113,7 +101,7 @@ func restoreCommand() *cobra.Command {
 	var version bool
 	c := operating(&cobra.Command{
 		Use:   "restore CLUSTER (--snapshot NAME | --file NAME | --newest-member)",
-		Short: "Replace all servers with new ones that start with restored data",
+		Short: "Replace all servers with ones that have restored data",
 		Long:  restoreHelp(),
 		Example: "  kubectl drover restore prod -n shop --snapshot before-1.37 --restore-version\n" +
 			"  kubectl drover restore prod --newest-member\n  kubectl drover restore prod --file etcd-snapshot-cp-a-1765950000.zip --verify-only",

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strconv"
 	"strings"
 	"unicode"
@@ -16,6 +17,8 @@ import (
 
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/internal/plugin/operate"
+	"github.com/drover-project/drover/internal/plugin/screen"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -41,7 +44,7 @@ func (f *clusterFlags) command(c *cobra.Command, run func(context.Context, *insp
 		if err := f.timeouts.Validate(); err != nil {
 			return err
 		}
-		s, err := f.access.open(args[0])
+		s, err := f.access.open(cmd.Context(), args[0])
 		if err != nil {
 			return err
 		}
@@ -51,7 +54,11 @@ func (f *clusterFlags) command(c *cobra.Command, run func(context.Context, *insp
 }
 
 // output is the output format.
-type output struct{ format string }
+type output struct {
+	format string
+	// keepsLines is true for a table whose last column is no message.
+	keepsLines bool
+}
 
 func (o *output) add(flags *pflag.FlagSet) {
 	flags.StringVarP(&o.format, "output", "o", "", `Output format: "json", or text by default`)
@@ -67,6 +74,9 @@ func (o *output) check() error {
 // write prints a result as text or JSON.
 func (o *output) write(w io.Writer, result interface{ Text() string }) error {
 	text := result.Text()
+	if o.format == "" && !o.keepsLines {
+		text = fitted(w, text)
+	}
 	if o.format == "json" {
 		encoded, err := versioned(result)
 		if err != nil {
@@ -76,6 +86,25 @@ func (o *output) write(w io.Writer, result interface{ Text() string }) error {
 	}
 	_, err := io.WriteString(w, text)
 	return err
+}
+
+// fitted returns a text with the width of a terminal, and as it is for any other output.
+func fitted(w io.Writer, text string) string {
+	columns, _ := terminalSize(w)
+	return screen.Fit(text, columns)
+}
+
+// consoleOf returns the Console of a command that asks or follows.
+func consoleOf(cmd *cobra.Command) *operate.Console {
+	var terminal io.Reader
+	if isTerminal(cmd.InOrStdin()) {
+		terminal = cmd.InOrStdin()
+	}
+	c := operate.NewConsole(terminal, cmd.OutOrStdout())
+	if os.Getenv("TERM") != "dumb" {
+		c.Size = func() (int, int) { return terminalSize(cmd.OutOrStdout()) }
+	}
+	return c
 }
 
 // escaped returns JSON with escapes for all characters that control a terminal. Package json escapes only some of them.

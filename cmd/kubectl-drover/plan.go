@@ -2,10 +2,8 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -28,9 +26,9 @@ model without failures. New Machines are called new-1, new-2 and so on. RKE2 may
 members itself than the plan says. Drover then removes these members through another voter.
 
 Waits:
-If a step needs you, the plan stops there and names the wait. If a restore waits for your
-confirmation, the plan also lists the steps after it. If admission would refuse the change, the plan
-shows the reason.
+The first line says whether you are needed. If the planner itself would wait for you, the steps end
+there. After a confirmation or a line BLOCKED, the steps go on as if you had acted. If admission
+would refuse the change, the plan shows the reason.
 
 Before the steps, the plan names what the rollout waits for now: a hold, a window, a wave, a rollout
 slot or a health check. A line BLOCKED is a wait that needs you: a failing health check, a stop by a
@@ -50,26 +48,27 @@ failed or overdue. A renewal for certificatesExpiryDays is listed as a change in
 that has no effect on a host needs no restart, although the plan lists one.
 
 Manifests:
--f reads YAML or JSON of at most 8 MiB. The manifest must contain the RKE2ControlPlane, in v1beta2
-or v1beta1. The other flags take precedence over the manifest.
+-f, -k and -R read files as "kubectl apply" does, each of at most 8 MiB. Together, the files must
+contain the RKE2ControlPlane once, in v1beta2 or v1beta1. The other flags take precedence.
 
 - The plan merges the manifest as "kubectl apply" does. An omitted field stays, unless the last
   "kubectl apply" has set it. To remove any field, set it to null.
 - A new infrastructure template in the manifest counts as created. Other objects are ignored, so
   create new Secrets and ConfigMaps first.
-- The plan refuses what "kubectl apply" refuses, because the API server checks the control plane in
-  a dry run. If you may not patch the control plane, the plan checks only unknown fields and the
-  rules of Drover's webhook, and warns.`, exitCodes(map[int]string{
-		0:           "In the end, the control plane matches the spec.",
-		exitFailure: "The command has failed.",
-		exitBlocked: "The change is refused, a line says BLOCKED, or a step needs you or your confirmation.",
+- The API server checks the control plane in a dry run, but not the other objects. If you may not
+  patch the control plane, the plan checks only unknown fields and the rules of Drover's webhook,
+  and warns.`, exitCodes(map[int]string{
+		0:              "In the end, the control plane matches the spec.",
+		exitFailure:    "The command has failed.",
+		exitInProgress: "The steps end at a wait that does not need you yet, such as a server that starts.",
+		exitBlocked:    "The change is refused, a line says BLOCKED, or a step needs you or your confirmation.",
 	}))
 }
 
 func planCommand() *cobra.Command {
 	p := &planning{}
 	var c *cobra.Command
-	var file string
+	var files manifest.Files
 	var replicas int32
 	c = p.command(&cobra.Command{
 		Use:   "plan CLUSTER",
@@ -81,10 +80,17 @@ func planCommand() *cobra.Command {
 		if c.Flags().Changed("replicas") {
 			p.proposal.Replicas = &replicas
 		}
-		if c.Flags().Changed("filename") {
+		if p.proposal.Version != "" {
+			v, err := parseVersion(p.proposal.Version)
+			if err != nil {
+				return err
+			}
+			p.proposal.Version = v.String()
+		}
+		if !files.IsEmpty() {
 			var err error
-			if p.proposal.Manifest, err = readManifest(file, c.InOrStdin()); err != nil {
-				return fmt.Errorf("failed to read the manifest %q: %w", file, err)
+			if p.proposal.Manifest, err = files.Read(ctx, c.InOrStdin()); err != nil {
+				return err
 			}
 		}
 		return p.run(ctx, s, out)
@@ -92,7 +98,7 @@ func planCommand() *cobra.Command {
 	c.Flags().StringVar(&p.proposal.Version, "version", "", "New RKE2 version (spec.version)")
 	c.Flags().Int32Var(&replicas, "replicas", 0, "New number of servers (spec.replicas)")
 	c.Flags().StringVar(&p.proposal.InPlace, "in-place", "", "New mode of changes in place (spec.rollout.inPlace.mode): Never, Prefer or Require")
-	c.Flags().StringVarP(&file, "filename", "f", "", `Manifest with the changed RKE2ControlPlane, or "-" for the standard input`)
+	addFiles(c.Flags(), &files, "the changed RKE2ControlPlane")
 	return c
 }
 
@@ -107,18 +113,8 @@ func (p *planning) run(ctx context.Context, s *inspect.Session, out io.Writer) e
 	if result.Blocked() {
 		return errBlocked
 	}
+	if result.Unfinished != "" {
+		return errInProgress
+	}
 	return nil
-}
-
-// readManifest reads a file, or the standard input for "-".
-func readManifest(name string, stdin io.Reader) (manifest.Manifest, error) {
-	if name == "-" {
-		return manifest.Read(stdin)
-	}
-	file, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	m, err := manifest.Read(file)
-	return m, errors.Join(err, file.Close())
 }

@@ -11,6 +11,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/internal/plugin/manifest"
 )
 
 func (w *fixture) planRefuses(t *testing.T) {
@@ -45,7 +46,7 @@ func (w *fixture) planRefuses(t *testing.T) {
 	g.Expect(got.Warnings).To(ContainElement(ContainSubstring("a rollout may begin at any time")))
 
 	viewer := w.sessionWith(w.operator("reader-of-all", rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}}))
-	m, err := readManifest("-", strings.NewReader(manifestHead+"spec: {"+short+"}"))
+	m, err := manifest.Read(strings.NewReader(manifestHead+"spec: {"+short+"}"), "input")
 	g.Expect(err).NotTo(HaveOccurred())
 	var out bytes.Buffer
 	g.Expect((&planning{proposal: inspect.Proposal{Manifest: m}}).run(t.Context(), viewer, &out)).To(Succeed())

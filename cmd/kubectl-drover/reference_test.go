@@ -48,7 +48,6 @@ func sectionOf(t *testing.T, c *cobra.Command) []string {
 }
 
 var (
-	titleLine = regexp.MustCompile(`(?m)^([A-Z][\w ]{1,30}):\n`)
 	// termStart matches the beginning of a term, and itemStart that of an item of a list.
 	termStart = regexp.MustCompile(`^  \S`)
 	itemStart = regexp.MustCompile(`^(-|\d\.) `)

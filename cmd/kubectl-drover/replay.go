@@ -1,7 +1,10 @@
 package main
 
 import (
+	"bufio"
 	"cmp"
+	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -24,11 +27,12 @@ model must be able to make each change between two observations.
 
 Traces of every earlier release can be read, also mixed in one file. Where another release decided
 otherwise than this planner, both decisions are shown, and the check continues with the recorded
-one. A line that can't be read is reported and skipped.
+one. A line that can't be read is reported and skipped. FILE may be compressed with gzip, and "-" is
+the standard input.
 
 Each flag limits how often a fault may happen, as for simulate.`, exitCodes(map[int]string{
 		0:             "The trace matches the model.",
-		exitFailure:   "The command has failed, a control plane could not be checked, or a line can't be read that no killed manager has left.",
+		exitFailure:   "The command has failed, the trace is empty, a control plane could not be checked, or a line can't be read that no killed manager has left.",
 		exitViolation: "A guarantee is broken, or the model lacks something that really happens.",
 	}))
 }
@@ -41,7 +45,7 @@ func replayCommand() *cobra.Command {
 		Long:    replayHelp(),
 		Example: "  kubectl drover replay drover-decisions.ndjson",
 		Args:    cobra.ExactArgs(1),
-		RunE:    func(cmd *cobra.Command, args []string) error { return r.run(args[0], cmd.OutOrStdout()) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return r.file(cmd, args[0]) },
 	}
 	r.faults.add(c.Flags(), mostReplayed)
 	return c
@@ -69,12 +73,34 @@ type followed struct {
 // mostSkipped is the number of unreadable lines that are shown.
 const mostSkipped = 10
 
-func (r *replaying) run(path string, out io.Writer) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return fmt.Errorf("failed to open the trace: %w", err)
+// file replays a file, or the standard input.
+func (r *replaying) file(cmd *cobra.Command, path string) error {
+	in := cmd.InOrStdin()
+	if path != "-" {
+		file, err := os.Open(path)
+		if err != nil {
+			return fmt.Errorf("failed to open the trace: %w", err)
+		}
+		defer func() { _ = file.Close() }()
+		in = file
 	}
-	defer func() { _ = file.Close() }()
+	return r.run(cmd.Context(), path, in, cmd.OutOrStdout())
+}
+
+// decompressed returns the content of a file that may be compressed with gzip.
+func decompressed(in io.Reader) (io.Reader, error) {
+	buffered := bufio.NewReader(in)
+	if magic, _ := buffered.Peek(2); string(magic) == "\x1f\x8b" {
+		return gzip.NewReader(buffered)
+	}
+	return buffered, nil
+}
+
+func (r *replaying) run(ctx context.Context, path string, in io.Reader, out io.Writer) error {
+	file, err := decompressed(in)
+	if err != nil {
+		return fmt.Errorf("failed to replay %s: %w", path, err)
+	}
 	budget, err := r.faults.budget(mostReplayed)
 	if err != nil {
 		return err
@@ -82,7 +108,7 @@ func (r *replaying) run(path string, out io.Writer) error {
 	planes := map[string]*followed{}
 	var order []*followed
 	records := trace.NewReader(file)
-	unread := readRecords(records, out, func(record trace.DecisionRecord) {
+	unread := readRecords(ctx, records, out, func(record trace.DecisionRecord) {
 		plane := planes[record.UID]
 		if plane == nil && record.Outcome {
 			return // the beginning of the file was cut off
@@ -100,6 +126,9 @@ func (r *replaying) run(path string, out io.Writer) error {
 			plane.gap = replay.IsGap(err)
 		}
 	})
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
 	err = summary(out, order)
 	if unread != nil {
 		// A missing record can look like a gap in the model.
@@ -110,11 +139,13 @@ func (r *replaying) run(path string, out io.Writer) error {
 
 // readRecords calls use with each record that can be read. The error names the first line
 // that is neither a record nor the incomplete line of a killed manager.
-func readRecords(records *trace.Reader, out io.Writer, use func(trace.DecisionRecord)) error {
+func readRecords(ctx context.Context, records *trace.Reader, out io.Writer, use func(trace.DecisionRecord)) error {
 	var first error
 	for skipped := 0; ; {
 		record, err := records.Next()
 		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
 		case err == nil:
 			use(record)
 		case errors.Is(err, io.EOF) && skipped > 0:
@@ -183,10 +214,9 @@ func summary(out io.Writer, planes []*followed) error {
 				explain.Plural(len(p.differences), "record"), strings.Join(p.differences, "\n  "))
 		}
 	}
-	if len(planes) == 0 {
-		_, _ = fmt.Fprintln(out, "the trace has no records")
-	}
 	switch {
+	case len(planes) == 0:
+		return errors.New("the trace has no records")
 	case gap:
 		return errViolation
 	case unseen > 0:

@@ -97,7 +97,7 @@ func TestReplayShowsAGapInAnEarlierVersion(t *testing.T) {
 	impossible := strings.ReplaceAll(lines[0], `"initialized":true,`, "")
 	var out strings.Builder
 	var withoutFaults replaying // keeps the search short
-	if err := withoutFaults.run(textFile(t, lines[0]+impossible), &out); code(err) != exitViolation || !strings.Contains(out.String(), "line 2: the model can't get from") {
+	if err := withoutFaults.run(t.Context(), "-", strings.NewReader(lines[0]+impossible), &out); code(err) != exitViolation || !strings.Contains(out.String(), "line 2: the model can't get from") {
 		t.Errorf("%v\n%s", err, &out)
 	}
 }
@@ -111,7 +111,7 @@ func TestReplayKeepsWhatItCanRead(t *testing.T) {
 	}
 	outcome := strings.SplitAfter(text, "\n")[1]
 	for _, text := range []string{"", outcome} {
-		if out, err := replayText(t, text); err != nil || out != "the trace has no records\n" {
+		if out, err := replayText(t, text); code(err) != exitFailure || err.Error() != "the trace has no records" {
 			t.Errorf("%q: %v\n%s", text, err, out)
 		}
 	}

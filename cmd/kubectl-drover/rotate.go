@@ -37,7 +37,7 @@ func rotateCommand() *cobra.Command {
 	var options operate.RotateOptions
 	c := operating(&cobra.Command{
 		Use:     "rotate CLUSTER " + strings.Join(operate.Subjects(), "|"),
-		Short:   "Rotate the certificates, the encryption keys or the token of a running cluster",
+		Short:   "Rotate the certificates, the encryption keys or the token",
 		Long:    rotateHelp(),
 		Example: "  kubectl drover rotate prod certificates -n shop\n  kubectl drover rotate prod token --yes --name token-2027",
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {

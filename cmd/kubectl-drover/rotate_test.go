@@ -111,12 +111,12 @@ func (w *fixture) explainRotation(t *testing.T) {
 	}
 	rules := documentedRules(t, "explain")
 	few, previous := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("previous", reading...))
-	g.Eventually(explained).WithArguments(previous).WithTimeout(time.Minute).Should(And(ContainSubstring("rolling out"), Not(ContainSubstring("rke2rotations"))))
+	g.Eventually(explained).WithArguments(previous).WithTimeout(time.Minute).Should(And(HavePrefix("Needs you: you lack a permission"), Not(ContainSubstring("rke2rotations"))))
 
 	r := documentedRotation(t)
 	r.Namespace, r.Spec.ClusterName = clustertest.Namespace, "c"
 	w.create(r)
-	g.Expect(explained(w.session())).To(ContainSubstring("a rotation is requested, in progress"))
+	g.Expect(explained(w.session())).To(ContainSubstring("A rotation is requested. Nothing needs you."))
 	got, err := w.planned(t, inspect.Proposal{}, "")
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(got.Totals).To(And(HaveField("RotationRestarts", 3), HaveField("Replaced", 3)))
@@ -137,8 +137,8 @@ func (w *fixture) explainRotation(t *testing.T) {
 	r.Status.Step, r.Status.Round, r.Status.Rounds = "Restart", 1, 1
 	conditions.Set(r, metav1.Condition{Type: controlplanev1.RotationCompletedCondition, Status: metav1.ConditionFalse, Reason: controlplanev1.RotationInProgressReason})
 	w.status(r)
-	g.Expect(explained(w.session())).To(And(ContainSubstring("rotating the certificates, in progress"), ContainSubstring("step Restart; servers left: m1, m2\n")))
-	g.Expect(explained(few)).To(And(ContainSubstring("rotating the certificates"), ContainSubstring("step Restart\n")))
+	g.Expect(explained(w.session())).To(And(ContainSubstring("Rotating the certificates"), ContainSubstring("step Restart; servers left: m1, m2\n")))
+	g.Expect(explained(few)).To(ContainSubstring("of the certificates, step Restart\n"))
 	g.Expect(explained(previous)).To(ContainSubstring("list rke2rotations"))
 	g.Expect((&planning{}).run(t.Context(), few, io.Discard)).To(MatchError(ContainSubstring("Secret " + r.Name + "-rotation, can't be read")))
 	var out bytes.Buffer

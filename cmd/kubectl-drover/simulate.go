@@ -50,7 +50,7 @@ func simulateCommand() *cobra.Command {
 	s := &simulation{}
 	c := &cobra.Command{
 		Use:   "simulate",
-		Short: "Check Drover's guarantees in every reachable state of a control plane",
+		Short: "Check Drover's guarantees in every state of a model",
 		Long:  simulateHelp(),
 		Example: `  kubectl drover simulate --servers 3 --surge 1 --host-failures 1 --user-deletes 1
   kubectl drover simulate --servers 3 --surge 0 --host-failures 1 --without-rule ` + plan.RemoveFailedMemberFirst,

@@ -9,41 +9,11 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"golang.org/x/term"
-	"k8s.io/client-go/rest"
 
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
-	"github.com/drover-project/drover/internal/plugin/inspect"
 )
-
-// fleetFlags are the flags of every command about many clusters.
-type fleetFlags struct {
-	access        access
-	allNamespaces bool
-	selector      string
-}
-
-func (f *fleetFlags) add(flags *pflag.FlagSet) {
-	f.access.add(flags)
-	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "Show the clusters of all namespaces")
-	flags.StringVarP(&f.selector, "selector", "l", "",
-		"Label selector, for example env=prod. The labels of the Cluster and of its control plane count together. If both have a label, the value of the Cluster counts")
-}
-
-// load returns the chosen management cluster and clusters. An empty name chooses all names.
-func (f *fleetFlags) load(name string) (*rest.Config, fleet.Filter, error) {
-	config, key, err := f.access.load(name)
-	if err != nil {
-		return nil, fleet.Filter{}, err
-	}
-	config.UserAgent = inspect.UserAgent
-	if f.allNamespaces {
-		key.Namespace = ""
-	}
-	return config, fleet.Filter{Namespace: key.Namespace, Name: name, Selector: f.selector}, nil
-}
 
 // surveying holds the flags of status.
 type surveying struct {
@@ -59,7 +29,7 @@ control plane with this name. The command reads no Secret and no workload cluste
 The command shows what the manager has reported. If the manager stops, the last state stays until
 the spec changes. With a status from CAPRKE2 or an earlier Drover, the state comes from the
 conditions and counters, and missing values are "-".`, termList("Columns", fleet.ColumnTerms()),
-		`On a terminal, messages are cut to its width, and a narrow terminal also shortens long names and
+		`On a terminal, a long message stands below its line, and a narrow terminal shortens long names and
 leaves out columns. In a pipe, nothing is cut. Ages are computed with the clock of your workstation.`,
 		termList("States", fleet.StateTerms()),
 		`The states are in the order of the output, but all clusters with "!" come first. "!" appears earlier
@@ -76,7 +46,9 @@ A cluster with one of these warnings needs you in every state except "deleting":
 - The Cluster or the control plane has a label or an annotation that is mistyped, in the wrong
   place, or has an invalid value (docs/reference/annotations.md).
 
-With waves, a note points out each cluster without an order. A note does not need you.
+A note does not need you. "no backup" means that Drover knows no snapshot in a bucket. The state is
+only about the servers, so a note points out workers that lag behind. With waves, another one points
+out each cluster without an order.
 
 JSON:
 The keys are "clusters" and "summary". Each cluster also has its "verdict", all its waits and etcd
@@ -103,7 +75,7 @@ func statusCommand() *cobra.Command {
 	s := &surveying{}
 	c := &cobra.Command{
 		Use:   "status [CLUSTER]",
-		Short: "Show a line for each cluster, those that need an operator first",
+		Short: "Show a line for each cluster, the most urgent first",
 		Long:  statusHelp(),
 		Example: "  kubectl drover status -A\n  kubectl drover status -A -l env=prod --watch\n" +
 			"  kubectl drover status -A -o json | jq -r '.clusters[] | select(.needsOperator) | .name'",

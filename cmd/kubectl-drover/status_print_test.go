@@ -85,7 +85,7 @@ func TestStatusWatchOnATerminal(t *testing.T) {
 		g.Expect(strings.Count(out.String(), "\n")).To(BeNumerically("<", 9), "the screen would scroll")
 		return out.String()
 	}
-	g.Expect(show(fleet.View{Clusters: all})).To(And(HavePrefix("\x1b[H"), ContainSubstring("oslo"), ContainSubstring("… and 2 more\n"), ContainSubstring("7 clusters")))
+	g.Expect(show(fleet.View{Clusters: all})).To(And(HavePrefix("\x1b[H"), ContainSubstring("oslo"), ContainSubstring("… and 5 more\n"), ContainSubstring("7 clusters")))
 	g.Expect(show(fleet.View{Clusters: all})).To(BeEmpty())
 	g.Expect(show(fleet.View{Clusters: all, Disconnected: errors.New("refused\x1b[5m")})).To(And(
 		ContainSubstring("DISCONNECTED"), ContainSubstring("refused\ufffd[5m"), ContainSubstring("oslo"),

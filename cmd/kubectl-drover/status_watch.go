@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/plugin/fleet"
+	"github.com/drover-project/drover/internal/plugin/screen"
 )
 
 // statusWatch prints the Views of a watch.
@@ -142,6 +143,16 @@ func (w *statusWatch) disconnected(v fleet.View) []string {
 // mostGone is the number of deleted clusters that a terminal names.
 const mostGone = 5
 
+// fitting returns the table of the first clusters that fit into a number of rows below the heading, and their number.
+func (w *statusWatch) fitting(clusters []fleet.Cluster, now time.Time, columns, room int) ([]string, int) {
+	for n := max(0, min(room, len(clusters))); ; n-- {
+		table := fleet.Table{Namespaces: w.table.Namespaces, Wide: w.table.Wide}
+		if lines := table.Lines(clusters[:n], now, columns); n == 0 || len(lines)-1 <= room {
+			return lines, n
+		}
+	}
+}
+
 // redraw replaces the content of a terminal. The content never scrolls, so the most urgent clusters stay visible.
 func (w *statusWatch) redraw(v fleet.View, now time.Time, columns, rows int) error {
 	_, deleted := w.changes(v, now)
@@ -157,28 +168,25 @@ func (w *statusWatch) redraw(v fleet.View, now time.Time, columns, rows int) err
 		foot = append(foot, "Gone ("+w.whyGone()+"): "+strings.Join(w.gone, ", "))
 	}
 	// The heading and the cursor need a row each.
-	shown := v.Clusters
-	if room := rows - len(lines) - len(foot) - 2; len(shown) > room {
-		shown = shown[:max(0, room)]
-		foot[0] = fmt.Sprintf("… and %d more", len(v.Clusters)-len(shown))
+	table, shown := w.fitting(v.Clusters, now, columns, rows-len(lines)-len(foot)-2)
+	if shown < len(v.Clusters) {
+		foot[0] = fmt.Sprintf("… and %d more", len(v.Clusters)-shown)
 	}
 	if len(v.Clusters) == 0 {
-		lines = append(lines, "Found "+nothing(w.filter)+".")
-	} else {
-		table := fleet.Table{Namespaces: w.table.Namespaces, Wide: w.table.Wide}
-		lines = append(lines, table.Lines(shown, now, columns)...)
+		table = []string{"Found " + nothing(w.filter) + "."}
 	}
+	lines = append(lines, table...)
 	lines = append(lines, foot...)
 	// Up to the left corner. Each line is cleared just before it is written, so that the screen does not flicker.
-	screen := "\x1b[H"
+	content := "\x1b[H"
 	for _, text := range lines[:min(len(lines), max(1, rows-1))] {
-		screen += "\x1b[2K" + fleet.Cut(text, columns) + "\n"
+		content += "\x1b[2K" + screen.Cut(text, columns) + "\n"
 	}
-	screen += "\x1b[J"
-	if screen == w.screen {
+	content += "\x1b[J"
+	if content == w.screen {
 		return nil
 	}
-	w.screen = screen
-	_, err := io.WriteString(w.out, screen)
+	w.screen = content
+	_, err := io.WriteString(w.out, content)
 	return err
 }

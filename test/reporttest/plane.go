@@ -25,6 +25,8 @@ type Plane struct {
 	Refused  bool
 	// CertificatesExpire is the expiry of all servers, zero for unknown.
 	CertificatesExpire time.Time
+
+	lastContact time.Time
 }
 
 // New returns a Plane without a report.
@@ -47,7 +49,7 @@ func (p *Plane) Report() report.Report {
 	s := p.Observation
 	in := report.Input{
 		ControlPlane: p.Object, Cluster: &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Name: p.Cluster.Name}},
-		Observation: s, Decision: plan.Decide(s), Failures: p.Failures, Refused: p.Refused,
+		Observation: s, Decision: plan.Decide(s), Failures: p.Failures, Refused: p.Refused, LastContact: p.lastContact,
 		Order: plan.DepartureOrder(s), Restarts: plan.RestartOrder(s), Held: plan.RolloutHeld(s),
 	}
 	for _, m := range p.Machines {

@@ -155,6 +155,20 @@ test("details are live, markup stays text, and a deleted cluster says so", () =>
     await Promise.all([again, server, restore].map(remove));
   }));
 
+test("both versions of an upgrade are whole in a narrow window", () =>
+  withPage(plugin.url, async (page) => {
+    const plane = controlPlane("scratch/revision", { versions: [{ version: "v1.35.12+rke2r2", replicas: 3 }] });
+    await create(plane);
+    await page.locator("#search").fill("scratch/revision");
+    await shows(page, "#rows", /v1\.35\.12\+rke2r2 → v1\.36\.3\+rke2r1/);
+    const cell = page.locator("#rows td").nth(2);
+    for (const width of [1360, 1000]) {
+      await page.setViewportSize({ width, height: 800 });
+      assert.ok(await cell.evaluate((td) => td.scrollWidth <= td.clientWidth));
+    }
+    await remove(plane);
+  }));
+
 test("a wrong token and a wrong Host get no data", async () => {
   const [response] = await once(get(plugin.url, { headers: { Host: `example.com:${plugin.url.port}` } }), "response");
   assert.equal(response.resume().statusCode, 403);

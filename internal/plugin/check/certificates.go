@@ -3,6 +3,7 @@ package check
 import (
 	"time"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 )
 
@@ -23,7 +24,7 @@ func (u *upgrade) certificates() []Finding {
 	var found []Finding
 	var first time.Time
 	for _, e := range u.Expiries {
-		at, advice := e.At.Value, "renew the certificates first (docs/operate/certificates.md)"
+		at, advice := e.At.Value, "renew the certificates first ("+model.Manual+"operate/certificates.md)"
 		if e.CA {
 			advice = "replace the CA first: neither Drover nor RKE2 renews a CA"
 		}

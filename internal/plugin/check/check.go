@@ -71,6 +71,8 @@ type Options struct {
 	MaxSnapshotAge time.Duration
 	// Skip are the names of the checks that are left out.
 	Skip []string
+	// AcceptsHold checks the upgrade as if no hold delayed it.
+	AcceptsHold bool
 }
 
 // Validate returns an error that names the invalid flag.
@@ -109,19 +111,18 @@ func Judge(o Options, f Facts) Cluster {
 		out.From = from.String()
 	}
 	for _, c := range checks {
-		result := Check{Name: c.name}
+		var findings []Finding
 		switch {
 		case !o.Runs(c.name):
-			result.Findings = []Finding{finding(Skipped, "left out with --skip")}
+			findings = []Finding{finding(Skipped, "left out with --skip")}
 		case f.Unreadable != "":
-			result.Findings = unknown(f.Unreadable)
+			findings = unknown(f.Unreadable)
 		default:
-			result.Findings = c.judge(u)
+			findings = c.judge(u)
 		}
-		slices.SortStableFunc(result.Findings, func(a, b Finding) int { return b.Result.weight() - a.Result.weight() })
-		result.Result = result.Findings[0].Result
+		result := NewCheck(c.name, findings)
 		out.Checks = append(out.Checks, result)
-		out.Result = worse(out.Result, result.Result)
+		out.Result = Worse(out.Result, result.Result)
 	}
 	return out
 }

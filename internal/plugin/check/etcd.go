@@ -46,7 +46,7 @@ func (u *upgrade) etcdVersion() []Finding {
 	joining := version.EtcdIn(u.Target)
 	if joining == (version.Etcd{}) {
 		return []Finding{finding(Unknown, "this plugin does not know the etcd version of %s", u.Target).
-			advise("upgrade the plugin, or compare the release notes of RKE2 with docs/operate/etcd-upgrade.md")}
+			advise("upgrade the plugin, or compare the release notes of RKE2 with " + model.Manual + "operate/etcd-upgrade.md")}
 	}
 	var found []Finding
 	var versions []string
@@ -69,7 +69,7 @@ func (u *upgrade) etcdAlarms() []Finding {
 	}
 	var found []Finding
 	for _, m := range u.Observation.Etcd.Members.Value {
-		advice := "end the alarm first (docs/operate/quorum-lost.md)"
+		advice := "end the alarm first (" + model.Manual + "operate/quorum-lost.md)"
 		if slices.Contains(m.Alarms, model.AlarmNoSpace) {
 			advice = raiseOnHosts
 		}

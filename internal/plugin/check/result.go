@@ -31,7 +31,8 @@ var results = []Result{Skipped, Passed, Warning, Unknown, Blocked}
 
 func (r Result) weight() int { return slices.Index(results, r) }
 
-func worse(a, b Result) Result {
+// Worse returns the worse of two results.
+func Worse(a, b Result) Result {
 	if b.weight() > a.weight() {
 		return b
 	}
@@ -82,6 +83,12 @@ type Check struct {
 	Findings []Finding `json:"findings"`
 }
 
+// NewCheck returns the Check with at least one finding.
+func NewCheck(name Name, findings []Finding) Check {
+	slices.SortStableFunc(findings, func(a, b Finding) int { return b.Result.weight() - a.Result.weight() })
+	return Check{Name: name, Result: findings[0].Result, Findings: findings}
+}
+
 // Cluster is the outcome of all checks for one cluster.
 type Cluster struct {
 	Namespace string `json:"namespace"`
@@ -111,7 +118,7 @@ func NewReport(o Options, clusters []Cluster) Report {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})}
 	for _, c := range clusters {
-		out.Result = worse(out.Result, c.Result)
+		out.Result = Worse(out.Result, c.Result)
 	}
 	return out
 }

@@ -40,7 +40,7 @@ func (u *upgrade) waits() []Finding {
 	}
 	p := u.Plan.Value
 	for _, why := range p.Paused {
-		found = append(found, finding(Blocked, "%s", why).advise("end the pause (docs/operate/pause.md)"))
+		found = append(found, finding(Blocked, "%s", why).advise("end the pause ("+model.Manual+"operate/pause.md)"))
 	}
 	for _, w := range p.Waits {
 		switch other := reportedBy[w.Rule]; {
@@ -61,11 +61,11 @@ func (u *upgrade) waits() []Finding {
 	if !p.Settled && !slices.ContainsFunc(found, func(f Finding) bool { return f.Result != Warning }) {
 		return append(found, unknown("the plan does not end with the desired servers: see kubectl drover plan")...)
 	}
-	return orPassed(found, "the plan completes%s: %s replaced, %d changed in place", p.scheduleText(), explain.Plural(p.Replaced, "server"), p.InPlace)
+	return orPassed(found, "the plan completes%s: %s replaced, %d changed in place", p.ScheduleText(), explain.Plural(p.Replaced, "server"), p.InPlace)
 }
 
-// scheduleText names the wave and the maintenance window that a rollout will wait for, empty for neither.
-func (p Plan) scheduleText() string {
+// ScheduleText names the wave and the maintenance window that a rollout will wait for, empty for neither.
+func (p Plan) ScheduleText() string {
 	var text string
 	if p.Wave != nil {
 		text += fmt.Sprintf(" in wave %d", *p.Wave)
@@ -99,11 +99,11 @@ func (u *upgrade) healthChecks() []Finding {
 	for _, c := range u.Observation.FailingChecks {
 		switch {
 		case u.Observation.ControlPlane.HealthPolicy.Waived:
-			found = append(found, finding(Warning, "health check %s does not hold, but this change does not wait for checks: %s", c.Name, c.Problem))
+			found = append(found, finding(Warning, "health check %s does not pass, but this change does not wait for checks: %s", c.Name, c.Problem))
 		case forecast.ChecksUnread(u.Observation):
 			found = append(found, finding(Unknown, "health check %s: %s", c.Name, c.Problem))
 		case c.Progressing:
-			found = append(found, finding(Warning, "the rollout would wait, because health check %s does not hold yet: %s", c.Name, c.Problem))
+			found = append(found, finding(Warning, "the rollout would wait, because health check %s does not pass yet: %s", c.Name, c.Problem))
 		default:
 			found = append(found, finding(Blocked, "health check %s fails: %s", c.Name, c.Problem).advise("repair the workload, or correct spec.rollout.healthChecks"))
 		}
@@ -115,6 +115,9 @@ func (u *upgrade) healthChecks() []Finding {
 // route or a permission that the plugin lacks. Such facts are therefore reported as unknown, and hidden from the planner.
 func (u *upgrade) health() (doubts, unhealthy []Finding) {
 	s := u.Observation
+	if i := slices.IndexFunc(s.Machines, func(m model.Machine) bool { return m.NodeName == "" && !m.Deleting }); i >= 0 {
+		return nil, []Finding{finding(Blocked, "Machine %s has not joined yet", s.Machines[i].Name).advise("wait for the current change: see kubectl drover explain")}
+	}
 	s.Machines = slices.Clone(s.Machines)
 	s.Etcd.Members.Value = slices.Clone(s.Etcd.Members.Value)
 	for i := range s.Etcd.Members.Value {

@@ -3,6 +3,7 @@ package check
 import (
 	"time"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 )
 
@@ -13,7 +14,7 @@ const clockAllowance = time.Hour
 func (u *upgrade) snapshot() []Finding {
 	if !u.Backup.HasBucket {
 		return []Finding{finding(Warning, "the control plane has no bucket, so Drover has no snapshot to restore").
-			advise("set up a bucket (docs/operate/bucket.md), or copy a snapshot from a server")}
+			advise("set up a bucket (" + model.Manual + "operate/bucket.md), or copy a snapshot from a server")}
 	}
 	if u.Backup.Incomplete != "" {
 		return unknown(u.Backup.Incomplete)
@@ -33,7 +34,7 @@ func (u *upgrade) snapshot() []Finding {
 	case u.Observation.RolloutSnapshot != nil:
 		return orPassed(nil, "%s, and the rollout requires its own snapshot (spec.rollout.snapshotBefore)", state)
 	case age > u.MaxSnapshotAge:
-		return []Finding{finding(Warning, "%s", state).advise("run kubectl drover snapshot %s -n %s, or set spec.rollout.snapshotBefore", u.Name, u.Namespace)}
+		return []Finding{finding(Warning, "%s", state).advise("run kubectl drover snapshot %s -n %s", u.Name, u.Namespace)}
 	default:
 		return orPassed(nil, "%s", state)
 	}

@@ -54,26 +54,64 @@ func (c Check) repeats(earlier Check) bool {
 	return c.Result == Unknown && len(c.Findings) == 1 && slices.Contains(earlier.Findings, c.Findings[0])
 }
 
-// Text returns a table with all checks for each cluster.
+// Rows returns a table with all checks.
+func Rows(checks []Check) string {
+	var b strings.Builder
+	writeRow(&b, "", "CHECK", "RESULT", "MESSAGE")
+	for i, c := range checks {
+		if first := slices.IndexFunc(checks[:i], c.repeats); first >= 0 {
+			c.Findings = unknown("as for " + string(checks[first].Name))
+		}
+		c.write(&b, "")
+	}
+	return b.String()
+}
+
+// Text returns the result and a table with all checks for each cluster.
 func (r Report) Text() string {
 	var b strings.Builder
 	for _, cluster := range r.Clusters {
+		explain.WriteLine(&b, "Result: %s. Checks: %s.", cluster.Result.label(), cluster.Count())
 		explain.WriteLine(&b, "Upgrade of cluster %s to %s", cluster.Key(), r.Version)
-		b.WriteString("\n")
-		writeRow(&b, "", "CHECK", "RESULT", "MESSAGE")
-		var outcomes []Result
-		for i, c := range cluster.Checks {
-			outcomes = append(outcomes, c.Result)
-			if first := slices.IndexFunc(cluster.Checks[:i], c.repeats); first >= 0 {
-				c.Findings = unknown("as for " + string(cluster.Checks[first].Name))
-			}
-			c.write(&b, "")
-		}
-		b.WriteString("\n")
+		b.WriteString("\n" + Rows(cluster.Checks))
 		explain.WriteDenied(&b, cluster.Denied)
-		explain.WriteLine(&b, "Result: %s. Checks: %s.", cluster.Result.label(), count(outcomes))
 	}
 	return b.String()
+}
+
+// Count returns the number of checks with each result, the worst first.
+func (c Cluster) Count() string {
+	var outcomes []Result
+	for _, one := range c.Checks {
+		outcomes = append(outcomes, one.Result)
+	}
+	return count(outcomes)
+}
+
+// Findings returns the rows of the checks that have found something, and the missing permissions.
+func (c Cluster) Findings() string {
+	var b strings.Builder
+	c.writeFindings(&b, "  ")
+	explain.WriteDenied(&b, c.Denied)
+	return b.String()
+}
+
+func (c Cluster) writeFindings(b *strings.Builder, prefix string) {
+	for i, one := range c.Checks {
+		if one.Result == Passed || one.Result == Skipped || slices.ContainsFunc(c.Checks[:i], one.repeats) {
+			continue
+		}
+		one.write(b, prefix)
+		var also []string
+		for _, later := range c.Checks[i+1:] {
+			if later.repeats(one) {
+				also = append(also, string(later.Name))
+			}
+		}
+		if len(also) > 0 {
+			writeRow(b, strings.Repeat(" ", len(prefix)), "", "", "Also unknown: "+strings.Join(also, ", "))
+		}
+	}
 }
 
 // count returns the number of each result, the worst first.
@@ -111,25 +149,9 @@ func (t Table) Header() string {
 // Rows returns the checks of a cluster that have found something, or one line if there is none.
 func (t Table) Rows(cluster Cluster) string {
 	var b strings.Builder
-	var outcomes []Result
-	for i, c := range cluster.Checks {
-		outcomes = append(outcomes, c.Result)
-		if c.Result == Passed || c.Result == Skipped || slices.ContainsFunc(cluster.Checks[:i], c.repeats) {
-			continue
-		}
-		c.write(&b, t.cell(cluster.Key()))
-		var also []string
-		for _, later := range cluster.Checks[i+1:] {
-			if later.repeats(c) {
-				also = append(also, string(later.Name))
-			}
-		}
-		if len(also) > 0 {
-			writeRow(&b, t.cell(""), "", "", "Also unknown: "+strings.Join(also, ", "))
-		}
-	}
+	cluster.writeFindings(&b, t.cell(cluster.Key()))
 	if b.Len() == 0 {
-		writeRow(&b, t.cell(cluster.Key()), "all", cluster.Result.label(), count(outcomes))
+		writeRow(&b, t.cell(cluster.Key()), "all", cluster.Result.label(), cluster.Count())
 	}
 	return b.String()
 }

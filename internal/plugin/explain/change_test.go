@@ -143,7 +143,7 @@ func TestDownForRestart(t *testing.T) {
 		test.change(in)
 		e := explained(in)
 		text := e.Text()
-		if strings.Contains(text, "the only server restarts, in progress") != test.calm || e.DownForRestart != test.calm ||
+		if strings.HasPrefix(text, "The only server restarts. Nothing needs you.") != test.calm || e.DownForRestart != test.calm ||
 			strings.Contains(text, "no connection") == test.calm || strings.Contains(text, "ConnectionDown") == test.calm {
 			t.Errorf("%s:\n%s", name, text)
 		}

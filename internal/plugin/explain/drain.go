@@ -44,6 +44,10 @@ func (e Explanation) writeDrains(p *page) {
 func (e *Explanation) adviseOnDrains() {
 	i := slices.IndexFunc(e.Drains, Drain.overridesBudget)
 	waitsForDrain := len(e.Waits) > 0 && e.Waits[0].Cause == model.CauseDrain
+	hasOtherProblem := e.isOutage || (e.State == Blocked && e.Verdict != nil && e.Verdict.Cause != model.CauseDrain)
+	if hasOtherProblem {
+		return
+	}
 	if i < 0 || e.State == Paused || !waitsForDrain {
 		return
 	}

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -48,6 +49,17 @@ type Input struct {
 	// Paused are the fields and annotations that pause the control plane, with
 	// the time if known.
 	Paused []string
+	// Summary is what the command status shows beside the state.
+	Summary Summary
+}
+
+// Summary contains the findings about a control plane that no rule waits for, one sentence each.
+type Summary struct {
+	// Warnings need an operator, who gets help at the URL Runbook. Notes need none.
+	Warnings, Notes []string
+	Runbook         string
+	// HasSlot is true while the rollout has one of a limited number of rollout slots.
+	HasSlot bool
 }
 
 // Reported is the part of the control plane's status that Explain uses.
@@ -78,6 +90,11 @@ type Explanation struct {
 	Version      string    `json:"version"`
 	Now          time.Time `json:"now"`
 	State        State     `json:"state"`
+	// NeedsOperator is true if the State or a warning does not end without an operator.
+	NeedsOperator bool `json:"needsOperator"`
+	// Warnings and Notes are those of the Summary.
+	Warnings []string `json:"warnings,omitzero"`
+	Notes    []string `json:"notes,omitzero"`
 	// Verdict is the reason of the State, nil during a pause and with a manager that reports no verdict.
 	Verdict *verdict.Verdict `json:"verdict,omitzero"`
 	// Doing is the current operation as a phrase.
@@ -112,7 +129,7 @@ type Explanation struct {
 	// Next is what follows, Options what an operator can do.
 	Next    string   `json:"next"`
 	Options []string `json:"options,omitzero"`
-	// Runbook is the URL of the page that helps, empty unless the control plane is blocked or paused.
+	// Runbook is the URL of the page that helps, empty unless NeedsOperator is true.
 	Runbook string `json:"runbook,omitzero"`
 	// Quorum is the state of etcd in one line.
 	Quorum string `json:"quorum,omitzero"`
@@ -135,6 +152,16 @@ type Explanation struct {
 
 	// workerWaits are the warnings about workers that know no server that stays.
 	workerWaits []model.Wait
+	// obstacle names the first blocking object that will need an operator if it stays.
+	obstacle string
+	// expected are the Machines and the UnhealthyComponents that a change makes unhealthy on purpose.
+	expected []string
+	// isOutage is true if Doing is a fault of the whole cluster.
+	isOutage bool
+	// isStarting is true if only the start of a new server is missing.
+	isStarting bool
+	// downOnPurpose is true if the workload cluster is not read before its start or during its deletion.
+	downOnPurpose bool
 }
 
 // Servers counts the servers.
@@ -148,6 +175,8 @@ type Servers struct {
 	Rollout int `json:"rollout,omitzero"`
 	// Method is how that server is changed, empty while no method applies.
 	Method Method `json:"method,omitzero"`
+	// NotBegun is true while the rollout waits before that server.
+	NotBegun bool `json:"notBegun,omitzero"`
 }
 
 // Wait is a wait with details about its rule.
@@ -164,7 +193,8 @@ type Wait struct {
 // Explain returns the Explanation.
 func Explain(in Input) Explanation {
 	s, d := in.Observation, in.Decision
-	if s.Restore != nil || s.Rotation != nil || len(changes(s)) > 0 {
+	hasOperation := s.Restore != nil || s.Rotation != nil || s.Cluster.Deleting
+	if hasOperation || len(changes(s)) > 0 {
 		in.Reported.Settled = false // such a status is older than the operation or change
 	}
 	if in.managerKnowsMore() {
@@ -177,7 +207,7 @@ func Explain(in Input) Explanation {
 		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
 		Rotation: rotation(in), Drains: in.Drains, Repairs: repairs(in),
 	}
-	e.HasSlot = s.ControlPlane.Slot == model.SlotTaken
+	e.addSummary(in)
 	if e.Servers.Rollout > 0 {
 		e.ClosedWindow = s.ControlPlane.ClosedWindow
 	}
@@ -193,7 +223,8 @@ func Explain(in Input) Explanation {
 		e.Action = upcoming.Action.Describe()
 		e.Rule = upcoming.Rule
 	}
-	if awaitsWindowOrSlot(d.Rule) || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
+	e.Servers.NotBegun = hasNotBegun(s, d, e.Servers)
+	if e.Servers.NotBegun || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
 		e.Servers.Method = "" // no server is begun
 	}
 	switch {
@@ -207,16 +238,42 @@ func Explain(in Input) Explanation {
 	default:
 		e.showVerdict(in, d)
 	}
-	e.Doing = doing(s, d, e)
-	e.Next, e.Options = next(d, e.State)
-	e.adviseOnDrains()
-	e.adviseOnVerdict()
+	e.describe(in, d)
+	return e
+}
+
+// addSummary adds what status shows, and what the planner does not look at.
+func (e *Explanation) addSummary(in Input) {
+	e.HasSlot = in.Summary.HasSlot
+	e.Warnings = in.Summary.Warnings
+	e.Notes = slices.Clone(in.Summary.Notes)
+	for _, name := range in.Observation.ControlPlane.ForeignMachines {
+		e.Notes = append(e.Notes, "Machine "+name+" has the labels of a server, but is not counted, because the control plane does not own the Machine")
+	}
+	if i := slices.IndexFunc(in.BlockingObjects, func(o BlockingObject) bool { return o.Stuck }); i >= 0 {
+		e.obstacle = in.BlockingObjects[i].Kind + " " + in.BlockingObjects[i].Name
+	}
+}
+
+// describe adds the words and the advice for the State.
+func (e *Explanation) describe(in Input, d model.Decision) {
+	s := in.Observation
+	e.expect(s)
+	e.Doing = doing(s, d, *e)
+	e.Next, e.Options = next(s, d, e.State)
+	e.adviseOnVerdict(s)
 	e.Runbook = e.runbook(d)
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
 	e.DownForRestart = e.State == InProgress && downForRestart(s)
 	e.leadWithOutage(in)
+	if !e.takesAdvice() {
+		e.Options = nil
+	}
+	// These two can't wait for the verdict.
+	e.adviseOnDrains()
 	e.adviseOnDrift(s)
-	return e
+	e.NeedsOperator = e.State == Blocked || e.State == Paused || len(e.Warnings) > 0
+	e.Runbook = cmp.Or(e.Runbook, in.Summary.Runbook)
 }
 
 // managerKnowsMore reports whether the manager's decision replaces the plugin's own. The manager may read what the
@@ -228,6 +285,9 @@ func (in Input) managerKnowsMore() bool {
 	}
 	// The wait for a restart needs only the Machine, which is newer than the status.
 	isLimited := in.Limited != "" && d.Rule != plan.WaitForRestart
+	if !s.ControlPlane.Initialized && !s.WorkloadObserved() && !in.Reported.Stale {
+		return true
+	}
 	return isLimited || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported)
 }
 
@@ -298,50 +358,6 @@ func count(s model.Observation) Servers {
 	return out
 }
 
-func doing(s model.Observation, d model.Decision, e Explanation) string {
-	serversAreNotTheCause := e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy
-	switch {
-	case s.ControlPlane.Deleting || s.Cluster.Deleting:
-		return "being deleted"
-	case s.Restore != nil && !s.Restore.Started:
-		return "a restore is requested"
-	case s.Restore != nil:
-		return "restoring data"
-	case !s.ControlPlane.Initialized:
-		return "the first server starts the cluster"
-	case slices.ContainsFunc(s.Machines, lostNode):
-		return "the Node of a server was deleted"
-	case s.Rotation.Active():
-		return "rotating " + Subject(s.Rotation.What)
-	case d.Rule == plan.StartRotationWhenSettled:
-		return "a rotation is requested"
-	case awaitsWindowOrSlot(d.Rule):
-		return "a rollout is waiting"
-	case e.Servers.Rollout > 0, slices.ContainsFunc(s.Machines, model.Machine.Restarting):
-		return "rolling out"
-	case e.Servers.Current-e.Servers.Leaving < e.Servers.Desired:
-		return "scaling up"
-	case e.Servers.Current > e.Servers.Desired && slices.ContainsFunc(s.Machines, isMarked):
-		return "replacing an unhealthy server"
-	case e.Servers.Leaving > 0, e.Servers.Current > e.Servers.Desired:
-		return "scaling down"
-	case d.Settled() && e.Verdict != nil && e.Verdict.Cause == model.CauseWorker:
-		return "no change is pending, but a worker can't find the servers"
-	case d.Settled() && e.Verdict != nil && e.Verdict.Cause == model.CausePrerequisite:
-		return "no change is pending, but an object is missing or wrong"
-	case d.Settled() && e.State != Settled && serversAreNotTheCause:
-		return "the manager has not confirmed the desired state"
-	case d.Settled() && e.State != Settled:
-		return "no change is pending, but a server is unhealthy"
-	case d.Settled():
-		return "matches the spec"
-	case d.Action == nil && len(e.Waits) > 0 && e.Waits[0].Rule == plan.JoinOneServerAtATime:
-		return "a server is joining"
-	default:
-		return "needs attention"
-	}
-}
-
 // foreignHooks returns the foreign hooks that the Machine controller waits for.
 func foreignHooks(s model.Observation) []BlockingObject {
 	var out []BlockingObject
@@ -373,10 +389,10 @@ func hookBlockingObjects(m model.Machine, prefix string, hooks []model.Hook) []B
 }
 
 // next returns what follows and what an operator can do, by the deciding rule.
-func next(d model.Decision, s State) (string, []string) {
+func next(observed model.Observation, d model.Decision, s State) (string, []string) {
 	entry := plan.Of(d.Rule)
 	if d.Settled() && (s == Blocked || s == InProgress) {
-		return "the next change begins only when every server is healthy", plan.Of(plan.RequireHealthyControlPlane).Options
+		return "the next change begins only when every server is healthy", plan.Of(plan.RequireHealthyControlPlane).OptionsFor(observed)
 	}
 	if len(d.Waits) > 0 && d.Action == nil {
 		entry = plan.Of(d.Waits[0].Rule)
@@ -384,5 +400,5 @@ func next(d model.Decision, s State) (string, []string) {
 	if s == Paused {
 		return "no action until the pause ends", []string{"end the pause: spec.paused of the Cluster, or the annotation cluster.x-k8s.io/paused"}
 	}
-	return entry.Next, entry.Options
+	return entry.Next, entry.OptionsFor(observed)
 }

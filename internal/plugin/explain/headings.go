@@ -5,6 +5,9 @@ type Term struct{ Name, Meaning string }
 
 // The headings of the lines of an Explanation.
 const (
+	headCluster   = "Cluster"
+	headWarning   = "Warning"
+	headWaitsOn   = "depends on"
 	headPaused    = "Paused"
 	headNote      = "Note"
 	headServers   = "Servers"
@@ -39,12 +42,13 @@ const (
 // Headings returns the headings of the lines of an Explanation, in the order of the output.
 func Headings() []Term {
 	return []Term{
+		{headCluster, "The Cluster, its control plane, and the desired version."},
 		{headPaused, "The field or annotation that pauses the control plane."},
-		{headNote, "Why the view is limited. The waits are then those that the manager has reported."},
+		{headNote, "A fact that does not need you, such as a missing backup. In a limited view, the waits are those that the manager has reported."},
 		{headServers, "The numbers of servers, and which server a rollout has reached."},
 		{headRotation, "The round and the step of a rotation."},
 		{headRollout, "A rollout that waits for the end of the rotation."},
-		{headSlot, "The rollout has a rollout slot (docs/operate/concurrent-rollouts.md)."},
+		{headSlot, "The manager limits concurrent rollouts, and this one has a rollout slot (docs/operate/concurrent-rollouts.md)."},
 		{headWindow, "No maintenance window is open."},
 		{headEtcd, "The voters, the failure tolerance, and each unhealthy member with its lag."},
 		{headUnhealthy, "A Node or a static pod that is not healthy."},
@@ -57,15 +61,17 @@ func Headings() []Term {
 		{headPending, "The action that Drover takes after the pause."},
 		{headWaitsFor, "A wait, and its rule (docs/rules.md)."},
 		{headBecause, "The reason for the rule."},
-		{headBlockedBy, "An object that the wait depends on, and what ends the wait."},
+		{headWaitsOn, "An object that the wait depends on, while nothing needs you."},
+		{headBlockedBy, "The same while the control plane is blocked, with what ends the wait."},
 		{headStuck, "An object that needs you. The mark appears only while the control plane is blocked."},
 		{headTimeout, "The time that a drain has left, and the pods whose PDBs are overridden afterwards."},
 		{headError, "An action that has failed. Drover tries again."},
 		{headNeedsYou, "The reason of the verdict (docs/operate/verdict.md) if no wait shows it, such as the time without progress."},
+		{headWarning, "A warning of \"kubectl drover status\", such as an overdue snapshot."},
 		{headCause, "A full etcd, or a server or worker whose host has another name or address (docs/design/hosts.md)."},
 		{headWayOut, "The steps that end this cause, with their commands."},
 		{headNext, "What happens after the current step."},
-		{headYouCan, "What you can do."},
+		{headYouCan, "What you can do. Only if you are needed, during a planned wait, or before a drain overrides a PDB."},
 		{headRunbook, "The page of the manual for the problem that needs you."},
 		{headForbidden, "A permission that you lack, with a sufficient RBAC rule."},
 	}

@@ -17,19 +17,21 @@ func (e *Explanation) leadWithOutage(in Input) {
 	if !hasStarted || isDeleted || s.Restore != nil {
 		return
 	}
+	operation := e.Doing
+	defer func() { e.isOutage = e.Doing != operation || e.Doing == nodeDeleted }()
 	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
 	case e.DownForRestart:
 		e.Doing = "the only server restarts"
 	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
 		e.block(quorum.LostMessage, model.RunbookQuorumLost, "Drover continues when more than half of the voters work",
-			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts (docs/operate/quorum-lost.md)",
-			"if too many servers are lost, create an RKE2Restore (docs/operate/restore.md)")
+			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts ("+model.Manual+"operate/quorum-lost.md)",
+			"if too many servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)")
 	case s.Etcd.IsFull() && len(alarms) == 1:
 		e.block("etcd has the alarm "+model.AlarmNoSpace, model.RunbookAlarm, "etcd accepts writes again when no member has the alarm",
 			"follow the way out above; do not delete Machines, because a new server gets the same data")
 	case len(alarms) > 0:
 		e.block("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
-			"remove the cause and disarm the alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)")
+			"remove the cause and disarm the alarm ("+model.Manual+"operate/quorum-lost.md#etcd-has-an-alarm)")
 	case len(in.Denied) > 0 && !in.Reported.AvailableUnknown:
 		// Only a permission is missing.
 	case !s.WorkloadObserved():
@@ -56,8 +58,8 @@ func (e *Explanation) adviseOnContact() {
 	e.Next = "Drover continues when a server responds"
 	e.Options = []string{
 		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
-		"check the network, the load balancer, and whether a host has another address (docs/operate/unreachable.md)",
-		"if the servers are lost, create an RKE2Restore (docs/operate/restore.md)",
+		"check the network, the load balancer, and whether a host has another address (" + model.Manual + "operate/unreachable.md)",
+		"if the servers are lost, create an RKE2Restore (" + model.Manual + "operate/restore.md)",
 	}
 }
 
@@ -89,23 +91,4 @@ func downForRestart(s model.Observation) bool {
 		return true
 	}
 	return s.ControlPlane.HasMembers() && !quorum.StateOf(s).Confirmed
-}
-
-// Quiet returns the Explanation without the faults that a restore or a restart causes on purpose.
-func (e Explanation) Quiet() Explanation {
-	switch {
-	case e.DownForRestore:
-		e.Limited = ""
-		e.Health = nil
-		e.Quorum = "down as expected: etcd and the API server return with the restored server"
-	case e.DownForRestart && len(e.Denied) > 0:
-		e.Health = nil
-	case e.DownForRestart:
-		e.Limited = ""
-		e.Health = nil
-		e.UnhealthyMembers = nil
-		e.UnhealthyComponents = nil
-		e.Quorum = "down as expected: the API server returns when RKE2 has restarted"
-	}
-	return e
 }

@@ -25,33 +25,33 @@ func TestHeadline(t *testing.T) {
 		want   string
 		quorum bool
 	}{
-		"healthy":     {func(*Input) {}, "scaling up", true},
+		"healthy":     {func(*Input) {}, "Scaling up. Nothing needs you.", true},
 		"unreachable": {(*Input).disconnect, "the workload cluster is unreachable", false},
 		"no endpoint": {func(in *Input) { in.Observation.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a"} }, "the control-plane endpoint does not respond", true},
 		"no leader": {func(in *Input) {
 			in.disconnect()
 			in.Observation.Etcd.Leaderless = []string{"node-cp-a"}
-		}, "etcd has no quorum, blocked", false},
+		}, "Needs you: etcd has no quorum.", false},
 		"only the manager reaches etcd": {func(in *Input) {
 			in.disconnect()
 			in.Reported.QuorumLost = true
-		}, "etcd has no quorum, blocked", false},
+		}, "Needs you: etcd has no quorum.", false},
 		"a marked server has its replacement": {func(in *Input) {
 			in.Observation.ControlPlane.Replicas = 2
 			in.marked("cp-a")
-		}, "replacing an unhealthy server", true},
+		}, "Replacing an unhealthy server", true},
 		"no list": {func(in *Input) { in.Observation.Etcd = model.Etcd{} }, "the quorum of etcd is unknown", false},
 		"no space": {func(in *Input) {
 			in.member("cp-a").Alarms, in.member("cp-b").Alarms = []string{"NOSPACE"}, []string{"NOSPACE"}
-		}, "etcd has the alarm NOSPACE, blocked", true},
+		}, "Needs you: etcd has the alarm NOSPACE.", true},
 		"unreachable voters": {func(in *Input) {
 			in.member("cp-b").Answers, in.member("cp-c").Answers = model.Fact[bool]{}, model.Fact[bool]{}
-		}, "scaling up", true},
+		}, "Needs you: a server is unhealthy (Machine cp-b).", true},
 		"deleted Node": {func(in *Input) {
 			in.unlist("cp-c")
 			in.Observation.ControlPlane.Replicas = 3 // missing servers would be created first
 			in.machine("cp-c").Node, in.machine("cp-c").Created = model.Known(model.Node{}, now), ago(time.Minute)
-		}, "the Node of a server was deleted, blocked", true},
+		}, "Needs you: the Node of a server was deleted.", true},
 	} {
 		in := healthy(3)
 		in.Observation.ControlPlane.Replicas, in.Observation.Etcd.Path = 5, model.PortForward

@@ -96,7 +96,7 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	member, _ := s.MemberOf(m.Name)
 	// A worker does not learn an address that a server gets while no server responds.
 	workers := RepairStep{Text: "give each worker that joined at " + m.Drift.PreviousAddress + " the server https://" + inURL(m.Drift.Address) +
-		":9345 (docs/operate/registration.md#a-worker-does-not-come-back)"}
+		":9345 (" + model.Manual + "operate/registration.md#a-worker-does-not-come-back)"}
 	switch {
 	case strings.HasPrefix(s.Cluster.Endpoint, inURL(m.Drift.PreviousAddress)+":"):
 		return []RepairStep{back, {Text: "there is no other way, because that address is the control-plane endpoint"}}
@@ -108,7 +108,7 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	case s.Etcd.Members.Known && quorum.AfterRemoval(s.Etcd.Members.Value, member.ID).OK:
 		return []RepairStep{back, {Text: "otherwise, delete Machine " + m.Name + ": the other servers have the data, and Drover replaces the server"}}
 	default:
-		return []RepairStep{back, {Text: "otherwise, keep all Machines, and reset etcd by hand (docs/operate/quorum-lost.md#3-reset-etcd-by-hand)"}}
+		return []RepairStep{back, {Text: "otherwise, keep all Machines, and reset etcd by hand (" + model.Manual + "operate/quorum-lost.md#3-reset-etcd-by-hand)"}}
 	}
 }
 

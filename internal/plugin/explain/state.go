@@ -59,7 +59,7 @@ func concerns(o BlockingObject, w model.Wait) bool {
 }
 
 // adviseOnVerdict replaces the advice for the current step, if the problem is not that step.
-func (e *Explanation) adviseOnVerdict() {
+func (e *Explanation) adviseOnVerdict(s model.Observation) {
 	v := e.Verdict
 	if v == nil {
 		return
@@ -69,7 +69,7 @@ func (e *Explanation) adviseOnVerdict() {
 	switch {
 	case v.Cause == model.CauseUnreachable && !slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Cause == v.Cause }):
 		e.Next = "Drover continues when the manager reaches the cluster"
-		e.Options = []string{"check the network between the manager and the cluster (docs/operate/unreachable.md); do not delete Machines"}
+		e.Options = []string{"check the network between the manager and the cluster (" + model.Manual + "operate/unreachable.md); do not delete Machines"}
 	case v.Cause == model.CauseHold && v.Rule != plan.HoldRollout:
 		e.Options = []string{"end the pause; do not delete a paused Machine, which may be moving to another management cluster"}
 	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
@@ -84,9 +84,9 @@ func (e *Explanation) adviseOnVerdict() {
 		e.Next = "running servers are not affected, but no server can be added or replaced"
 		e.Options = []string{"correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile"}
 	case isHidden && v.Cause == model.CauseFailing:
-		e.Options = []string{"correct the cause of the failure: Drover keeps trying (docs/operate/verdict.md#retries)"}
-	case isHidden && len(plan.Of(v.Rule).Options) > 0:
-		e.Options = plan.Of(v.Rule).Options
+		e.Options = []string{"correct the cause of the failure: Drover keeps trying (" + model.Manual + "operate/verdict.md#retries)"}
+	case isHidden && len(plan.Of(v.Rule).OptionsFor(s)) > 0:
+		e.Options = plan.Of(v.Rule).OptionsFor(s)
 	}
 }
 
@@ -161,23 +161,28 @@ func unhealthyComponents(s model.Observation) []string {
 		if m.InheritedNode != "" && !m.Deleting {
 			out = append(out, m.InheritanceProblem())
 		}
-		if m.Deleting || m.NodeName == "" || !m.Node.Known {
-			continue
-		}
-		if lostNode(m) {
-			out = append(out, "Node "+m.NodeName+" of Machine "+m.Name+" no longer exists")
-			continue
-		}
-		if !m.NodeReady() {
-			out = append(out, "Node "+m.NodeName+" of Machine "+m.Name+" is not Ready"+since(m.Node.Value.ReadySince, s.Now))
-		}
-		if m.Drift.Disrupts() {
-			continue // the components would blame the kubelet
-		}
-		for _, name := range slices.Sorted(maps.Keys(m.Components)) {
-			if c := m.Components[name]; !c.Known || !c.Value {
-				out = append(out, name+" of Machine "+m.Name+": "+c.Reason)
-			}
+		out = append(out, componentsOf(s, m)...)
+	}
+	return out
+}
+
+func componentsOf(s model.Observation, m model.Machine) []string {
+	if m.Deleting || m.NodeName == "" || !m.Node.Known {
+		return nil
+	}
+	if lostNode(m) {
+		return []string{"Node " + m.NodeName + " of Machine " + m.Name + " no longer exists"}
+	}
+	var out []string
+	if !m.NodeReady() {
+		out = append(out, "Node "+m.NodeName+" of Machine "+m.Name+" is not Ready"+since(m.Node.Value.ReadySince, s.Now))
+	}
+	if m.Drift.Disrupts() {
+		return out // the components would blame the kubelet
+	}
+	for _, name := range slices.Sorted(maps.Keys(m.Components)) {
+		if c := m.Components[name]; !c.Known || !c.Value {
+			out = append(out, name+" of Machine "+m.Name+": "+c.Reason)
 		}
 	}
 	return out

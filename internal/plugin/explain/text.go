@@ -13,7 +13,7 @@ import (
 
 // The maximum number of lines of each kind, to fit on a screen.
 const (
-	mostBlockingObjects = 5
+	mostBlockingObjects = 4
 	mostBlockers        = 3
 	mostOptions         = 3
 	// mostDetail is the maximum length of the Machine controller's own text.
@@ -35,7 +35,8 @@ func (p *page) line(heading, format string, args ...any) {
 func (e Explanation) Text() string {
 	e = e.Quiet()
 	p := &page{}
-	fmt.Fprintf(&p.Builder, "Cluster %s/%s, control plane %s, %s, %s\n", e.Namespace, e.Cluster, e.ControlPlane, Printable(e.Version+": "+e.Doing), e.State)
+	p.WriteString(e.headline() + "\n")
+	p.line(headCluster, "%s/%s, control plane %s, %s", e.Namespace, e.Cluster, e.ControlPlane, e.Version)
 	for _, reason := range e.Paused {
 		p.line(headPaused, "%s", reason)
 	}
@@ -57,6 +58,12 @@ func (e Explanation) Text() string {
 		p.line(headError, "%s", failure)
 	}
 	e.writeVerdict(p)
+	for _, text := range e.Warnings {
+		p.line(headWarning, "%s", text)
+	}
+	for _, text := range e.Notes {
+		p.line(headNote, "%s", text)
+	}
 	e.writeRepairs(p)
 	if e.State != Settled {
 		p.line(headNext, "%s", e.Next)
@@ -126,7 +133,7 @@ func (e Explanation) writeVerdict(p *page) {
 // writeSchedule writes what the waits do not show of the rollout slot and of the maintenance windows.
 func (e Explanation) writeSchedule(p *page) {
 	if e.HasSlot {
-		p.line(headSlot, "the rollout has a rollout slot, and keeps the slot while the rollout is stuck")
+		p.line(headSlot, "the rollout has a rollout slot until its end")
 	}
 	if e.ClosedWindow != nil && (len(e.Waits) == 0 || e.Waits[0].Rule != plan.WaitForMaintenanceWindow) {
 		p.line(headWindow, "closed: the change of the next healthy server does not begin before %s", e.ClosedWindow.Opening)
@@ -137,6 +144,9 @@ func (s Servers) text() string {
 	out := fmt.Sprintf("%d desired, %d current, %d up-to-date", s.Desired, s.Current, s.UpToDate)
 	if s.Leaving > 0 {
 		out += fmt.Sprintf(", %d being removed", s.Leaving)
+	}
+	if s.NotBegun {
+		out += fmt.Sprintf("; the change of server %d of %d has not begun", s.Rollout, s.Desired)
 	}
 	switch s.Method {
 	case Replacement:
@@ -179,12 +189,15 @@ func (e Explanation) writeWaits(p *page) {
 		if i == 0 && w.Why != "" {
 			p.line(headBecause, "%s", w.Why)
 		}
+		if !e.takesAdvice() {
+			continue
+		}
 		for n, b := range w.Blockers {
 			if n == mostBlockers {
 				p.line("", "and %d more", len(w.Blockers)-n)
 				break
 			}
-			p.line(blockedBy(slices.Contains(w.Stuck, b.Name)), "%s %s%s: %s", b.Kind, b.Name, since(b.Since, e.Now), b.Unblock)
+			p.line(e.blockedBy(slices.Contains(w.Stuck, b.Name)), "%s %s%s: %s", b.Kind, b.Name, since(b.Since, e.Now), b.Unblock)
 		}
 	}
 }
@@ -214,15 +227,19 @@ func (e Explanation) writeBlockingObjects(p *page) {
 		if slices.ContainsFunc(e.BlockingObjects, func(other BlockingObject) bool { return other.Name == o.Name && other.Machine != o.Machine }) {
 			name += " of Machine " + o.Machine
 		}
-		p.line(blockedBy(o.Stuck), "%s %s: %s%s", o.Kind, name, o.Why, since(o.Since, e.Now))
+		p.line(e.blockedBy(o.Stuck), "%s %s: %s%s", o.Kind, name, o.Why, since(o.Since, e.Now))
 	}
 }
 
-func blockedBy(stuck bool) string {
-	if stuck {
+func (e Explanation) blockedBy(stuck bool) string {
+	switch {
+	case stuck:
 		return headStuck
+	case e.State == Blocked, e.State == Paused:
+		return headBlockedBy
+	default:
+		return headWaitsOn
 	}
-	return headBlockedBy
 }
 
 // WriteDenied writes the missing permissions.

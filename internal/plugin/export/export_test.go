@@ -58,12 +58,12 @@ func newManagement(t *testing.T) *management {
 func (m *management) fill() {
 	content, err := os.ReadFile("testdata/objects.yaml")
 	m.Expect(err).NotTo(HaveOccurred())
-	objects, err := files.Read(bytes.NewReader(content))
+	objects, err := files.Read(bytes.NewReader(content), "input")
 	m.Expect(err).NotTo(HaveOccurred())
 	for _, o := range objects {
 		o.SetNamespace(cmp.Or(o.GetNamespace(), prod.Namespace))
 		m.Expect(m.Create(m.t.Context(), &o, client.FieldValidation(metav1.FieldValidationStrict))).To(Succeed())
-		m.objects[targetOf(&o).String()] = &o
+		m.objects[targetOf(&o.Unstructured).String()] = &o.Unstructured
 	}
 }
 

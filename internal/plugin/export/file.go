@@ -13,12 +13,14 @@ import (
 	"filippo.io/age"
 	"filippo.io/age/armor"
 	"sigs.k8s.io/yaml"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
 // header begins the content, for a reader who has only the file.
 const header = `# Cluster %s, exported by kubectl drover. SECRET: this file gives full control over the cluster and its snapshots.
 # Only after the loss of the cluster and its management cluster: kubectl create -f FILE, then kubectl drover restore.
-# See docs/operate/disaster-recovery.md of Drover.
+# See ` + model.Manual + `operate/disaster-recovery.md
 `
 
 // Recipients are the public keys for which an Export is encrypted. Without a key, the content is plain text.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/version"
 )
 
 // The headings of the columns.
@@ -66,8 +67,7 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 		all[colWave] = fmt.Sprint(*c.Wave)
 	}
 	if r := c.Replicas; r.UpToDate != nil {
-		// A replacement counts once the outdated server is gone.
-		all[colUpdated] = fmt.Sprintf("%d/%d", max(0, *r.UpToDate-max(0, r.Current-r.Desired)), r.Desired)
+		all[colUpdated] = fmt.Sprintf("%d/%d", r.Updated(), r.Desired)
 	}
 	if c.Replicas.Current > 0 {
 		all[colReady] = fmt.Sprintf("%d/%d", c.Replicas.Ready, c.Replicas.Current)
@@ -114,23 +114,22 @@ func age(from, to time.Time) string {
 	}
 }
 
-// shortVersions returns the desired version, after the lowest other version of a server. The RKE2 revision is
-// left out, unless the revision is the only difference.
+// shortVersions returns the desired version, after the lowest other version of a server.
 func shortVersions(c Cluster) string {
-	split := func(version string) (kubernetes, revision string) {
-		kubernetes, revision, _ = strings.Cut(strings.TrimPrefix(version, "v"), "+rke2")
-		return kubernetes, revision
-	}
-	to, toRevision := split(c.Version)
 	for _, v := range c.Versions {
-		switch from, fromRevision := split(v.Version); {
-		case from != to:
-			return from + "->" + to
-		case fromRevision != toRevision:
-			return from + fromRevision + "->" + toRevision
+		if v.Version != c.Version {
+			return ShortVersion(v.Version) + "->" + ShortVersion(c.Version)
 		}
 	}
-	return to
+	return ShortVersion(c.Version)
+}
+
+// ShortVersion returns the short form of a version, which each command accepts. An invalid version stays as it is.
+func ShortVersion(text string) string {
+	if v, err := version.Parse(text); err == nil {
+		return v.Short()
+	}
+	return text
 }
 
 // fullVersions returns all other versions of servers, and the desired version.

@@ -42,7 +42,7 @@ type Cluster struct {
 	// KeysUnchecked is true if the labels and annotations of the Cluster were not checked, because the user may not read
 	// Clusters.
 	KeysUnchecked bool `json:"keysUnchecked,omitzero"`
-	// NoManager is true if the State is Stale, and a running manager would have reported by now.
+	// NoManager is true if the status is missing or behind the spec, and a running manager would have reported by now.
 	NoManager bool `json:"-"`
 	// PDBOverrides are the drains since the begin of the last rollout that have ended against a PodDisruptionBudget.
 	PDBOverrides []controlplanev1.PDBOverride `json:"pdbOverrides,omitzero"`
@@ -53,7 +53,7 @@ type Cluster struct {
 	Replicas Replicas                  `json:"replicas"`
 	// FailureTolerance is the number of etcd voters that can fail: negative without quorum, nil if unknown.
 	FailureTolerance *int32 `json:"failureTolerance,omitzero"`
-	// HasSlot is true while the rollout has a rollout slot.
+	// HasSlot is true while the rollout has one of a limited number of rollout slots.
 	HasSlot bool `json:"hasPlace"`
 	// Wave is nil if the manager has no waves, and for a control plane with the order unlimited.
 	Wave *int64 `json:"wave,omitzero"`
@@ -81,6 +81,11 @@ type Replicas struct {
 	UpToDate *int32 `json:"upToDate,omitzero"`
 }
 
+// Updated counts the up-to-date servers. A replacement counts once the outdated server is gone.
+func (r Replicas) Updated() int32 {
+	return max(0, ptr.Deref(r.UpToDate, 0)-max(0, r.Current-r.Desired))
+}
+
 // Key identifies the row. Two control planes can name the same Cluster.
 func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
 
@@ -95,11 +100,11 @@ func (c Cluster) CanRotate() bool {
 func ClusterOf(cp *controlplanev1.RKE2ControlPlane) Cluster { return clusterAt(cp, time.Now()) }
 
 func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
-	return summarize(nil, cp, now)
+	return Describe(nil, cp, now)
 }
 
-// summarize returns the summary of a control plane and its Cluster, which may be nil.
-func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
+// Describe returns the summary of a control plane and its Cluster, which may be nil.
+func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 	s := &cp.Status
 	c := Cluster{
 		Namespace: cp.Namespace, Name: clusterName(cp), ControlPlane: cp.Name,
@@ -116,7 +121,7 @@ func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, no
 		// CAPRKE2 reports only the lowest version.
 		c.Versions = []clusterv1.StatusVersion{{Version: s.Version}}
 	}
-	_, c.HasSlot = cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	c.HasSlot = desired.HasSlot(cp) && !s.RolloutsUnlimited
 	if s.Wave != nil && !desired.IsUnlimited(cp) {
 		c.Wave = ptr.To(desired.Order(cp))
 	}
@@ -126,14 +131,14 @@ func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, no
 	if s.NewestSnapshot != nil {
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
 	}
-	r := reader{cp: cp, now: now, replicas: c.Replicas}
+	r := reader{cp: cp, now: now, replicas: c.Replicas, isOwnerDeleted: owner != nil && !owner.DeletionTimestamp.IsZero()}
 	v := r.read()
 	c.State = v.state
 	c.NeedsOperator = r.needsOperator(v)
 	c.Message = v.message
 	c.Rule = v.rule
 	c.Since = v.since.UTC()
-	c.NoManager = v.state == Stale && v.unobserved
+	c.NoManager = v.unobserved && (v.state == Stale || v.state == Unknown)
 	if c.NeedsOperator {
 		c.Runbook = r.runbook(v)
 	}
@@ -148,6 +153,8 @@ func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, no
 	if c.State != Deleting {
 		c.warn(now)
 		c.warnAboutSettings(owner)
+		c.noteBackup()
+		c.noteWorkers(owner)
 	}
 	return c
 }

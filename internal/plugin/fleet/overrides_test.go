@@ -20,6 +20,6 @@ func TestAnOverriddenPDBIsShownAfterTheRollout(t *testing.T) {
 	c := ClusterOf(p.Object)
 	g.Expect(c).To(And(HaveField("State", Ready), HaveField("NeedsOperator", false)))
 	g.Expect((&Table{}).Lines([]Cluster{c}, p.Now, 0)[1]).To(HaveSuffix(
-		"PDB overridden: the drain before the deletion of Machine cp-a ended with 1 pod that a PDB protects (shop/cart-0)"))
+		"PDB overridden: the drain before the deletion of Machine cp-a ended with 1 pod that a PDB protects (shop/cart-0); no backup"))
 	g.Expect(json.Marshal(c)).To(ContainSubstring(`"pdbOverrides":[{"machine":"cp-a"`))
 }

@@ -190,7 +190,7 @@ func (s *Source) clusters(all []objects) []Cluster {
 				continue
 			}
 		}
-		c := summarize(owner, cp, now)
+		c := Describe(owner, cp, now)
 		c.KeysUnchecked = all[1] == nil
 		out = append(out, c)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
 )
 
 // State is the state of a control plane in one word.
@@ -79,6 +80,8 @@ type reader struct {
 	cp       *controlplanev1.RKE2ControlPlane
 	now      time.Time
 	replicas Replicas
+	// isOwnerDeleted is true if the Cluster is known to be deleted.
+	isOwnerDeleted bool
 }
 
 // read returns the first State that applies.
@@ -151,6 +154,8 @@ func (r reader) unreported() reading {
 		return reading{}
 	case reported:
 		return reading{state: Unknown, outdated: true, unobserved: true, message: "the status is outdated: no Cluster owns the control plane"}
+	case r.now.Sub(r.cp.CreationTimestamp.Time) < patience:
+		return reading{state: Provisioning, outdated: true, message: "creating: not started yet", since: r.cp.CreationTimestamp.Time}
 	case owned:
 		return r.behind(Unknown, "no status: check that the manager runs", r.cp.CreationTimestamp.Time)
 	default:
@@ -185,7 +190,7 @@ func lastEdit(cp *controlplanev1.RKE2ControlPlane) time.Time {
 func (r reader) deleting() reading {
 	if r.cp.DeletionTimestamp.IsZero() {
 		// Cluster API deletes the control plane of a deleted Cluster only after the workers.
-		if plan.Of(r.firstWait().Rule).Activity == plan.Deleting {
+		if r.isOwnerDeleted || plan.Of(r.firstWait().Rule).Activity == plan.Deleting {
 			return r.wait(Deleting)
 		}
 		return reading{}
@@ -216,7 +221,7 @@ func (r reader) initialized() bool {
 
 func (r reader) outage() reading {
 	switch c := conditions.Get(r.cp, controlplanev1.AvailableCondition); {
-	case !r.initialized():
+	case !r.initialized(), r.restartsOnPurpose():
 	case c.Status == metav1.ConditionFalse:
 		return problem(Unavailable, c)
 	case c.Reason == controlplanev1.ConnectionDownReason:
@@ -228,6 +233,16 @@ func (r reader) outage() reading {
 		return out
 	}
 	return reading{}
+}
+
+// restartsOnPurpose reports whether a restart in its expected time explains an outage.
+func (r reader) restartsOnPurpose() bool {
+	return r.progresses(model.CauseWork) && plan.Of(r.firstWait().Rule).Activity == plan.Restarting
+}
+
+// progresses reports whether the manager waits for a cause, and sees no problem.
+func (r reader) progresses(cause model.WaitCause) bool {
+	return r.reports(controlplanev1.VerdictProgressing) && model.WaitCause(r.cp.Status.Verdict.Cause) == cause
 }
 
 func (r reader) settled() reading {
@@ -279,10 +294,22 @@ func (r reader) changing() reading {
 		return r.wait(Scaling)
 	case ptr.Deref(n.UpToDate, 0) < n.Current:
 		return r.wait(RollingOut)
+	case r.progresses(model.CauseJoin):
+		return r.starting()
 	case rule != "":
 		return r.wait(Waiting)
 	}
 	return reading{}
+}
+
+// starting returns the reading for the last new server, until that server is healthy.
+func (r reader) starting() reading {
+	out := r.wait(Scaling)
+	if r.replicas.Current == 1 {
+		out.state = Provisioning
+	}
+	out.message = cmp.Or(out.message, "the new server is starting")
+	return out
 }
 
 func (r reader) unhealthy() reading {
@@ -335,6 +362,9 @@ func (r reader) firstWait() controlplanev1.Wait {
 
 func (r reader) wait(state State) reading {
 	w := r.firstWait()
+	if r.reports(controlplanev1.VerdictProgressing) {
+		w.Message = explain.Message(report.WaitOf(w))
+	}
 	return reading{state: state, message: w.Message, rule: w.Rule, since: w.Since.Time}
 }
 

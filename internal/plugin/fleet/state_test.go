@@ -39,6 +39,7 @@ func summary(changes ...change) Cluster {
 	s.ObservedGeneration, s.Initialization.ControlPlaneInitialized = 2, new(true)
 	s.Replicas, s.ReadyReplicas, s.UpToDateReplicas = new(int32(3)), new(int32(3)), new(int32(3))
 	s.Etcd = &controlplanev1.EtcdStatus{FailureTolerance: new(int32(1))}
+	s.NewestSnapshot = &controlplanev1.NewestSnapshotStatus{TakenAt: ago(time.Hour)}
 	for _, c := range append([]change{condition("Available", "True", "", "")}, changes...) {
 		c(cp)
 	}
@@ -159,7 +160,8 @@ func TestStates(t *testing.T) {
 		{"stale", "1", "the manager has not reported on the current spec"}:               {waits("corrected", true), edited(time.Second)},
 		{"stale!", "?", "the manager has not reported on the current spec"}:              {edited(patience)},
 		{"stale!", "-", "the manager has not reported on the current spec"}:              {noDetails, func(cp *plane) { cp.Status.ObservedGeneration = -1 }},
-		{"unknown", "-", "no status: check that the manager runs"}:                       {noStatus, func(cp *plane) { cp.CreationTimestamp = ago(0) }},
+		{"ready", "1", "no backup"}:                                                      {func(cp *plane) { cp.Status.NewestSnapshot = nil }},
+		{"provisioning", "-", "creating: not started yet"}:                               {noStatus, func(cp *plane) { cp.CreationTimestamp = ago(0) }},
 		{"unknown!", "-", "no status: check that the manager runs"}:                      {noStatus, condition("Reconciling", "True", "", "")},
 		{"unknown!", "-", "no status: no Cluster owns the control plane"}:                {noStatus, func(cp *plane) { cp.OwnerReferences = nil }},
 		{"unhealthy!", "1", "The Node of Machine a is not Ready"}:                        {reconciling(2, "Unhealthy", "The Node of Machine a is not Ready")},
@@ -181,6 +183,9 @@ func TestStates(t *testing.T) {
 		{"at-risk!", "1", "certificates expire on 2026-03-11"}:                        {expires(9*day, new(int32(20)))},
 		{"rolling-out", "1", ""}:                                                      {rolling, expires(11*day, new(int32(20)))},
 		{"rolling-out!", "1", "wait of join; a snapshot is overdue: none for 2 days"}: {rolling, waits("join", false), overdue},
+		{"rolling-out", "0", ""}: {rolling, func(cp *plane) {
+			cp.Annotations, *cp.Status.Etcd.FailureTolerance, cp.Status.RolloutsUnlimited = map[string]string{controlplanev1.RolloutPlaceAnnotation: ""}, 0, true
+		}},
 		{"rolling-out*", "lost", ""}: {rolling, func(cp *plane) {
 			cp.Annotations, *cp.Status.Etcd.FailureTolerance = map[string]string{controlplanev1.RolloutPlaceAnnotation: ""}, -1
 		}},
@@ -249,4 +254,17 @@ func TestThoseThatNeedAnOperatorComeFirst(t *testing.T) {
 	slices.Reverse(got)
 	slices.SortFunc(got, Compare)
 	NewWithT(t).Expect(got).To(Equal(want))
+}
+
+func TestWorkersThatLagAreNoted(t *testing.T) {
+	owner := &clusterv1.Cluster{Status: clusterv1.ClusterStatus{Workers: &clusterv1.WorkersStatus{}}}
+	notes := func(runs string) string {
+		owner.Status.Workers.Versions = []clusterv1.StatusVersion{{Version: runs}}
+		return strings.Join(Describe(owner, summary().Object, now).Notes, "; ")
+	}
+	got := []string{notes("v1.36.3+rke2r1"), notes("v1.35.6+rke2r2")}
+	owner.Status.Conditions = []metav1.Condition{{Type: clusterv1.ClusterWorkerMachinesUpToDateCondition, Status: metav1.ConditionFalse}}
+	if got, want := append(got, notes("v1.36.3+rke2r1")), []string{"", "workers run 1.35.6r2", "workers are not up-to-date"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

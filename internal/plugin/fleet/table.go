@@ -5,9 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/width"
-
-	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/screen"
 )
 
 // Table formats clusters as lines. A column never becomes narrower, so that later lines match the first heading.
@@ -23,7 +21,7 @@ type Table struct {
 const (
 	gap = "  "
 	// The narrowest useful cells.
-	leastMessage, leastName = 24, 16
+	leastMessage, leastName = len(noBackup), 16
 )
 
 // IsNew reports whether the Table has not returned a heading yet.
@@ -47,7 +45,7 @@ func (t *Table) Lines(clusters []Cluster, now time.Time, limit int) []string {
 	}
 	for _, row := range rows {
 		for _, column := range columns {
-			t.widths[column] = max(t.widths[column], textWidth(row[column]))
+			t.widths[column] = max(t.widths[column], screen.Width(row[column]))
 		}
 	}
 	columns, widths := t.fit(columns, limit)
@@ -55,10 +53,10 @@ func (t *Table) Lines(clusters []Cluster, now time.Time, limit int) []string {
 	for _, row := range rows {
 		var b strings.Builder
 		for _, column := range columns[:len(columns)-1] {
-			cell := cutMiddle(row[column], widths[column])
-			b.WriteString(cell + strings.Repeat(" ", widths[column]-textWidth(cell)) + gap)
+			cell := screen.CutMiddle(row[column], widths[column])
+			b.WriteString(cell + strings.Repeat(" ", widths[column]-screen.Width(cell)) + gap)
 		}
-		lines = append(lines, Cut(strings.TrimRight(b.String()+row[colMessage], " "), limit))
+		lines = append(lines, screen.WithMessage(b.String(), row[colMessage], limit)...)
 	}
 	return lines
 }
@@ -87,45 +85,4 @@ func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
 		}
 	}
 	return columns, widths
-}
-
-// Cut returns a printable line that needs at most limit cells of a terminal. The limit 0 cuts nothing.
-func Cut(text string, limit int) string {
-	text = explain.Printable(text)
-	if limit <= 0 || textWidth(text) <= limit {
-		return text
-	}
-	used := 0
-	for i, r := range text {
-		used += runeWidth(r)
-		if used >= limit {
-			return text[:i] + "…"
-		}
-	}
-	return text
-}
-
-// cutMiddle shortens a name. Names often differ only at the end.
-func cutMiddle(name string, limit int) string {
-	if textWidth(name) <= limit {
-		return name
-	}
-	runes := []rune(name)
-	end := string(runes[len(runes)-min(len(runes), limit/4+1):])
-	return Cut(name, limit-textWidth(end)) + end
-}
-
-func textWidth(text string) int {
-	n := 0
-	for _, r := range text {
-		n += runeWidth(r)
-	}
-	return n
-}
-
-func runeWidth(r rune) int {
-	if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
-		return 2
-	}
-	return 1
 }

@@ -24,8 +24,10 @@ func TestTableFitsTheTerminal(t *testing.T) {
 	}
 	g.Expect(lines(0)[1]).To(And(ContainSubstring(c.Name), HaveSuffix(c.Message)))
 	g.Expect(strings.Fields(lines(120)[0])).To(HaveLen(10))
-	g.Expect(strings.Fields(lines(80)[0])).To(Equal([]string{"NAMESPACE", "NAME", "STATE", "UPDATED", "MESSAGE"}))
-	g.Expect(lines(80)[1]).To(MatchRegexp(`^shop +long-\S+…\S*0042 +blocked! +3/3 +表+`))
+	g.Expect(strings.Fields(lines(80)[0])).To(Equal([]string{"NAMESPACE", "NAME", "STATE", "VERSION", "UPDATED", "SINCE", "MESSAGE"}))
+	g.Expect(lines(80)[1]).To(MatchRegexp(`^shop +long-\S+…\S*0042 +blocked! +1.36.3 +3/3 +60m$`))
+	c.Message = "Machine prod-servers-kzs7w is being drained: Pod shop/cart-0: cannot evict pod as it would violate the pod's disruption budget"
+	g.Expect(strings.Fields(strings.Join(lines(80)[2:], ""))).To(Equal(strings.Fields(c.Message)))
 }
 
 func TestReplacementCountsOnceTheOutdatedServerIsGone(t *testing.T) {
@@ -60,7 +62,7 @@ func TestCells(t *testing.T) {
 	}{
 		{runs("v1.36.3+rke2r1"), colVersion, "1.36.3", "v1.36.3+rke2r1"},
 		{runs("v1.35.9+rke2r1", "v1.36.2+rke2r1", "v1.36.3+rke2r1"), colVersion, "1.35.9->1.36.3", "v1.35.9+rke2r1,v1.36.2+rke2r1->v1.36.3+rke2r1"},
-		{runs("v1.36.3+rke2r1", "v1.36.3+rke2r2"), colVersion, "1.36.3r2->r1", "v1.36.3+rke2r2->v1.36.3+rke2r1"},
+		{runs("v1.36.3+rke2r1", "v1.36.3+rke2r2"), colVersion, "1.36.3r2->1.36.3", "v1.36.3+rke2r2->v1.36.3+rke2r1"},
 		{func(cp *plane) { cp.Status.Version = "v1.36.2+rke2r1" }, colVersion, "1.36.2->1.36.3", "v1.36.2+rke2r1->v1.36.3+rke2r1"},
 		{edited(0), colUpdated, "-", "-"},
 		{edited(-time.Minute), colSince, "0s", "0s"},

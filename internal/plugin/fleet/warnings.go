@@ -3,6 +3,7 @@ package fleet
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -13,9 +14,14 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/version"
 )
 
-const day = 24 * time.Hour
+const (
+	day = 24 * time.Hour
+	// noBackup is short, so that it needs no line of its own in a narrow table.
+	noBackup = "no backup"
+)
 
 // The runbooks of problems for which Drover never waits.
 const (
@@ -72,6 +78,29 @@ func (c *Cluster) warnAboutSettings(owner *clusterv1.Cluster) {
 		c.addWarning(runbookKeys, text)
 	}
 	c.Notes = Notes(c.Object)
+}
+
+// noteBackup points out an idle cluster of which Drover can restore nothing. Some users want that, so it is no warning.
+func (c *Cluster) noteBackup() {
+	isIdle := c.State == Ready || c.State == AtRisk
+	if isIdle && c.NewestSnapshotAt.IsZero() && c.Object.Spec.ServerConfig.ExternalDatastoreSecret == nil {
+		c.Notes = append(c.Notes, noBackup)
+	}
+}
+
+// noteWorkers points out workers that lag behind idle servers. The state is only about the servers. owner may be nil.
+func (c *Cluster) noteWorkers(owner *clusterv1.Cluster) {
+	isIdle := c.State == Ready || c.State == AtRisk
+	if !isIdle || owner == nil || owner.Status.Workers == nil {
+		return
+	}
+	// A release can have the kubelet of an earlier rke2rN.
+	lags := func(v clusterv1.StatusVersion) bool { return !version.SameKubernetes(v.Version, c.Version) }
+	if conditions.IsFalse(owner, clusterv1.ClusterWorkerMachinesUpToDateCondition) {
+		c.Notes = append(c.Notes, "workers are not up-to-date")
+	} else if i := slices.IndexFunc(owner.Status.Workers.Versions, lags); i >= 0 {
+		c.Notes = append(c.Notes, "workers run "+ShortVersion(owner.Status.Workers.Versions[i].Version))
+	}
 }
 
 // Notes returns the settings of a control plane that are valid, and may not be intended.

@@ -32,12 +32,14 @@ func (v *Seen) gates(steps *forecast.Forecast) []model.Wait {
 		}
 	}
 	if w, waits := forecast.HealthGate(v.Observation); waits {
-		w.NeedsOperator = w.NeedsOperator || v.reportsOperator(w.Rule)
+		// After the change of a server, its pods may need a moment. Only the manager knows how long they have had.
+		managerJudges := !v.hasNewSpec && v.reported.Verdict != nil && v.Observation.ControlPlane.Slot == model.SlotTaken
+		w.NeedsOperator = (w.NeedsOperator && !managerJudges) || v.reportsOperator(w.Rule)
 		out = append(out, w)
 	}
-	if fleet.ClusterOf(v.scope.ControlPlane).NoManager {
+	if row := fleet.Describe(nil, v.scope.ControlPlane, v.Observation.Now); row.NoManager {
 		out = append(out, model.Wait{
-			NeedsOperator: true, Message: "the manager has not reported on the current spec",
+			NeedsOperator: true, Cause: model.CausePrerequisite, Message: row.Message,
 			Blockers: []model.Blocker{{Kind: "RKE2ControlPlane", Name: v.scope.ControlPlane.Name, Unblock: "check that the manager runs"}},
 		})
 	}

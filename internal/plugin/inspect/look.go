@@ -2,8 +2,10 @@ package inspect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
@@ -18,6 +20,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/blocker"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/permission"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/restore"
@@ -117,6 +120,9 @@ func estimateDurations(sc *scope.Scope, s *model.Observation) {
 // missing permission does not look like a fault.
 func (s *Session) complete(v *Seen) {
 	cluster := &v.Observation.Cluster
+	if !v.scope.InitializedOnRecord() && !conditions.Has(v.scope.ControlPlane, controlplanev1.CertificatesAvailableCondition) {
+		cluster.Certificates = model.Known(true, v.Observation.Now) // the manager creates the Secrets before its first report
+	}
 	if !cluster.Certificates.Known {
 		if c := conditions.Get(v.scope.ControlPlane, controlplanev1.CertificatesAvailableCondition); c != nil && c.Status != "Unknown" {
 			cluster.Certificates = model.Known(c.Status == "True", v.Observation.Now)
@@ -194,13 +200,16 @@ func (s *Session) Explain(ctx context.Context) (explain.Explanation, error) {
 	ctx, cancel := context.WithTimeout(ctx, LookTimeout(ctx))
 	defer cancel()
 	v, err := s.See(ctx, nil)
+	if a, isAbsent := errors.AsType[absence](err); isAbsent {
+		return explain.Explanation{
+			Namespace: s.Key.Namespace, Cluster: s.Key.Name, ControlPlane: "-", Version: "-", Now: time.Now(), State: explain.InProgress, Doing: a.doing, Next: a.next,
+		}, nil
+	}
 	if err != nil {
 		return explain.Explanation{}, err
 	}
-	in := explain.Input{
-		Observation: v.Observation, Decision: plan.Decide(v.Observation), Limited: v.limited(), Paused: paused(v.scope),
-		Reported: v.reported, Workers: s.driftedWorkers(ctx, v), Quota: restore.Quota(v.scope.ControlPlane),
-	}
+	in := v.input()
+	in.Workers = s.driftedWorkers(ctx, v)
 	finder := blocker.Finder{Client: s.Client}
 	if slices.ContainsFunc(v.Observation.Machines, blocker.Concerns) && !awaitsRestoredServer(v.scope) { // a restore drains no Node
 		if session, err := s.Connector.Open(ctx, v.scope); err == nil {
@@ -211,6 +220,22 @@ func (s *Session) Explain(ctx context.Context) (explain.Explanation, error) {
 	in.Drains = finder.Drains(ctx, v.scope, v.Observation)
 	in.Denied = s.Denied.Denied()
 	return explain.Explain(in), nil
+}
+
+// input returns the part of the Input that needs no further request.
+func (v *Seen) input() explain.Input {
+	row := fleet.Describe(v.scope.Cluster, v.scope.ControlPlane, v.Observation.Now)
+	summary := explain.Summary{Warnings: row.Warnings, Notes: row.Notes, HasSlot: row.HasSlot}
+	if row.NoManager {
+		summary.Warnings = append(summary.Warnings, row.Message)
+	}
+	if len(summary.Warnings) > 0 {
+		summary.Runbook = row.Runbook
+	}
+	return explain.Input{
+		Observation: v.Observation, Decision: plan.Decide(v.Observation), Limited: v.limited(), Paused: paused(v.scope),
+		Reported: v.reported, Quota: restore.Quota(v.scope.ControlPlane), Summary: summary,
+	}
 }
 
 // paused returns what pauses a control plane, with the time if known.

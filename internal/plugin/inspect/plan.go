@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // Plan returns the steps that would follow a proposal. A refused proposal is a result, not an error.
@@ -35,6 +37,9 @@ func (s *Session) Plan(ctx context.Context, p Proposal) (Outlook, error) {
 	})
 	if errors.Is(err, errRefused) {
 		return result, nil
+	}
+	if a, isAbsent := errors.AsType[absence](err); isAbsent {
+		return Outlook{Namespace: s.Key.Namespace, Cluster: s.Key.Name, ControlPlane: "-", Unfinished: a.doing}, nil
 	}
 	if err != nil {
 		return result, err
@@ -59,21 +64,81 @@ func (s *Session) foresee(ctx context.Context, v *Seen, result Outlook) (Outlook
 	result.assume(v)
 	result.assumeConfirmation(v.scope, v.Observation.Restore)
 	result.held = result.warnAboutProblem(v)
-	steps, err := forecast.Make(v.Observation)
-	if err != nil {
+	if err := result.addSteps(v); err != nil {
 		return result, err
 	}
-	s.SkipDrains(ctx, v.scope, steps)
-	markRenewals(v, steps)
-	result.Forecast = *steps
-	result.addGates(v)
+	s.SkipDrains(ctx, v.scope, &result.Forecast)
+	markRenewals(v, &result.Forecast)
 	return result, nil
+}
+
+// addSteps adds the forecast. The forecast has no time in which a server could recover, so for the current spec the
+// manager's verdict says whether its last wait needs an operator.
+func (o *Outlook) addSteps(v *Seen) error {
+	last := v.reported.Verdict
+	progresses := !v.hasNewSpec && last != nil && last.State == verdict.Progressing
+	steps, err := forecast.Make(v.withOrdinaryEnd())
+	if errors.Is(err, forecast.ErrMembersUnknown) && progresses && last.Cause == model.CauseUnreachable {
+		o.Unfinished = explain.NoResponse
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	o.Forecast = *steps
+	o.addGates(v)
+	if progresses && len(o.Waits) > 0 && !slices.ContainsFunc(o.Waits, func(w model.Wait) bool { return w.NeedsOperator }) {
+		o.Unfinished = "the steps end at a wait that may pass"
+	}
+	for _, m := range v.Observation.Machines {
+		if !m.UpToDate() {
+			o.outdated++
+		}
+	}
+	o.outdated = min(o.outdated, v.Observation.ControlPlane.Replicas-o.Totals.ChangedInPlace)
+	return nil
+}
+
+// withOrdinaryEnd returns the Observation after the steps that the model of a forecast lacks, and that need no operator:
+// a new Cluster gets its infrastructure, the static pods of a new server start, and Cluster API deletes the workers and
+// the control plane of a deleted Cluster.
+func (v *Seen) withOrdinaryEnd() model.Observation {
+	s := v.Observation
+	if s.Cluster.Deleting {
+		s.Cluster.Workers = 0
+		s.ControlPlane.Deleting = true
+	}
+	if !s.ControlPlane.Initialized {
+		s.Cluster.InfrastructureReady = true
+		s.Cluster.Endpoint = cmp.Or(s.Cluster.Endpoint, "the endpoint")
+	}
+	s.Machines = slices.Clone(s.Machines)
+	s.Etcd.Members.Value = slices.Clone(s.Etcd.Members.Value)
+	for i := range s.Machines {
+		m := &s.Machines[i]
+		if !s.ControlPlane.Initialized && !m.Node.Known {
+			m.NodeName = "" // its Node is not read before the start is on record
+		}
+		if m.NodeName == "" || !m.Node.Known || !explain.IsStarting(s, *m, v.reported.Verdict) {
+			continue
+		}
+		m.Components = nil
+		m.Node.Value.Ready = model.ConditionTrue
+		for n := range s.Etcd.Members.Value {
+			if member := &s.Etcd.Members.Value[n]; member.Machine == m.Name && member.Voter() {
+				member.Answers = model.Known(true, s.Now)
+				member.NodeReady = model.ConditionTrue
+			}
+		}
+	}
+	return s
 }
 
 // addGates adds what comes before the steps.
 func (o *Outlook) addGates(v *Seen) {
 	o.Gates = v.gates(&o.Forecast)
 	s, cp := &v.Observation, v.scope.ControlPlane
+	o.checksUnread = forecast.ChecksUnread(*s)
 	if slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
 		o.Hold = s.ControlPlane.RolloutHeld
 	}
@@ -85,7 +150,7 @@ func (o *Outlook) addGates(v *Seen) {
 
 // Blocked reports whether the change is refused, or a gate or a step needs an operator.
 func (o Outlook) Blocked() bool {
-	completes := o.Settled || o.Gone
+	completes := o.Settled || o.Gone || o.Unfinished != ""
 	return o.held || o.Confirmation != nil || !completes || o.isGated()
 }
 
@@ -145,14 +210,10 @@ func (o *Outlook) assume(v *Seen) {
 	if o.showsServers && slices.ContainsFunc(v.scope.Names(), v.uncompared) {
 		o.Warnings = append(o.Warnings, "The plan may lack differences and replacements, because you may not read an RKE2Config or an infrastructure machine")
 	}
-	for _, m := range s.Machines {
-		if forecast.Recovers(m) && m.Change.State == model.ChangeRunning {
-			o.Warnings = append(o.Warnings, "The plan assumes that the current restart of Machine "+m.Name+" succeeds")
-		}
-	}
 	for _, m := range s.Etcd.Members.Value {
 		machine, _ := s.MachineByName(m.Machine)
-		if what, sure := m.UnhealthyReason(); !sure && !forecast.Recovers(machine) {
+		isExpected := forecast.Recovers(machine) || (m.Machine != "" && machine.IsInTransit()) || explain.IsStarting(s, machine, v.reported.Verdict)
+		if what, sure := m.UnhealthyReason(); !sure && !isExpected {
 			o.Warnings = append(o.Warnings, fmt.Sprintf("The plan assumes that etcd member %s is healthy, but the member %s", m.Label(), what))
 		}
 	}
@@ -180,10 +241,16 @@ type Outlook struct {
 	Wave *int64 `json:"wave,omitzero"`
 	// Gates are the present waits and problems whose end the Events assume.
 	Gates []model.Wait `json:"gates,omitzero"`
+	// Unfinished is why the Events do not reach the end although no operator is needed, empty if they do.
+	Unfinished string `json:"unfinished,omitzero"`
 	forecast.Forecast
 
+	// outdated is the number of outdated servers that get, or have got, a replacement.
+	outdated int
 	// held is true if the manager holds an operation for a cause that the plan does not know.
 	held bool
+	// checksUnread is true while a server joins, leaves or restarts: no health check is read then.
+	checksUnread bool
 	// showsServers is true if the control plane or the question has to do with changes in place.
 	showsServers bool
 	// rotation is the rotation that is requested or in progress, nil for none.

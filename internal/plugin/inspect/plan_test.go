@@ -75,7 +75,7 @@ func TestPlanTexts(t *testing.T) {
 		}
 		if d.Input != "" {
 			var err error
-			if p.Manifest, err = manifest.Read(strings.NewReader(d.Input)); err != nil {
+			if p.Manifest, err = manifest.Read(strings.NewReader(d.Input), "input"); err != nil {
 				t.Fatal(err)
 			}
 			sc.ControlPlane.Annotations = map[string]string{corev1.LastAppliedConfigAnnotation: "{}"}

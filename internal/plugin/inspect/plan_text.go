@@ -19,6 +19,7 @@ func (o Outlook) Text() string {
 	if len(o.Changes) > 0 {
 		with = ", with " + strings.Join(o.Changes, ", ")
 	}
+	explain.WriteLine(&b, "%s", o.headline())
 	explain.WriteLine(&b, "Plan for cluster %s/%s, control plane %s%s", o.Namespace, o.Cluster, o.ControlPlane, with)
 	for _, w := range o.Warnings {
 		explain.WriteLine(&b, "Warning: %s", w)
@@ -67,7 +68,9 @@ func (o Outlook) writeGates(b *strings.Builder) {
 		explain.WriteLine(b, "Wave: the control plane is in wave %d. The steps assume that earlier waves, if there are any, succeed.", *o.Wave)
 	}
 	for _, c := range o.FailingChecks {
-		explain.WriteLine(b, "Health check %s is not known to hold: %s. The steps assume that the check holds.", c.Name, c.Problem)
+		if !o.checksUnread {
+			explain.WriteLine(b, "Health check %s is not known to pass: %s. The steps assume that the check passes.", c.Name, c.Problem)
+		}
 	}
 	for _, w := range o.Gates {
 		hasWindowLine := w.Cause == model.CauseWindow && o.ClosedWindow != nil
@@ -139,7 +142,7 @@ func (o Outlook) serverText(s forecast.Server) string {
 	case r.Reversible:
 		explain.WriteLine(&b, "  revert   yes, by the host, if RKE2 is not healthy within %s", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
 	default:
-		explain.WriteLine(&b, "  revert   no, because the previous release may not read the new data (docs/operate/in-place.md)")
+		explain.WriteLine(&b, "  revert   no, because the previous release may not read the new data ("+model.Manual+"operate/in-place.md)")
 	}
 	return b.String()
 }
@@ -161,18 +164,25 @@ func (o Outlook) writeEvents(b *strings.Builder) {
 		}
 		explain.WriteLine(b, "%4d. %s", i+1, text)
 	}
-	b.WriteString("\n")
+	if len(o.Events) > 0 || o.Blocked() {
+		b.WriteString("\n")
+	}
 }
 
 func (o Outlook) writeEnd(b *strings.Builder) {
 	switch {
+	case o.Unfinished != "":
+		for _, w := range o.Waits {
+			explain.WriteLine(b, "The last wait: %s", w.Message)
+		}
+		b.WriteString("Run the command again later.\n")
+		return
 	case len(o.Events) == 0 && o.Settled && o.isGated():
 		b.WriteString("There are no steps, but the control plane needs an operator: see BLOCKED above.\n")
 		return
 	case (o.Settled || o.Gone) && o.isGated():
 		b.WriteString("The change does not complete without an operator: see BLOCKED above.\n")
 	case len(o.Events) == 0 && o.Settled:
-		b.WriteString("No steps are necessary.\n")
 		return
 	case o.Settled:
 		b.WriteString("In the end, the control plane matches the spec.\n")

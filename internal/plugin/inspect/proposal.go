@@ -160,7 +160,7 @@ func (p Proposal) findTemplate(ctx context.Context, c client.Reader, sc *scope.S
 		sc.Template = scope.LookUp(ctx, c, c, ref, namespace)
 	}
 	if found := p.Manifest.Find(ref.GroupKind(), namespace, ref.Name); sc.Template.Missing && len(found) > 0 {
-		sc.Template = scope.External{Ref: ref, Object: &found[0]}
+		sc.Template = scope.External{Ref: ref, Object: &found[0].Unstructured}
 	}
 }
 

@@ -8,8 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -18,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/permission"
 	"github.com/drover-project/drover/internal/plugin/readonly"
 	"github.com/drover-project/drover/internal/workload"
@@ -61,7 +65,7 @@ func NewSession(config *rest.Config, key client.ObjectKey) (*Session, error) {
 	s := &Session{Client: c, Denied: denied, Key: key, dryRuns: dryRuns}
 	s.Connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
-		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, SlotState: reportedSlot, Waves: reportedWaves,
+		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, AfterStart: true, SlotState: reportedSlot, Waves: reportedWaves,
 		// The flags of the manager are not known here.
 		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: true},
 	})
@@ -74,6 +78,32 @@ func notFromHere(context.Context, string, string) (net.Conn, error) {
 	return nil, errors.New("not checked from an operator's machine")
 }
 
+// absence is the error for a Cluster that has no control plane yet, or no longer. That is no fault.
+type absence struct{ doing, next string }
+
+// Error implements error.
+func (a absence) Error() string { return a.doing + ": " + a.next }
+
+var (
+	notCreated = absence{"not started yet", "the topology creates the control plane; the condition TopologyReconciled of the Cluster shows the progress"}
+	gone       = absence{"being deleted", "the control plane is gone, and Cluster API deletes the rest of the Cluster"}
+)
+
+// Resolve sets the name of the Cluster if the Key has the name of its control plane. Load reports a missing Cluster or permission.
+func (s *Session) Resolve(ctx context.Context) error {
+	switch err := s.Client.Get(ctx, s.Key, &clusterv1.Cluster{}); {
+	case err == nil, apierrors.IsForbidden(err):
+		return nil
+	case !apierrors.IsNotFound(err):
+		return fmt.Errorf("failed to read Cluster %s: %w", s.Key, err)
+	}
+	if cp := (&controlplanev1.RKE2ControlPlane{}); s.Client.Get(ctx, s.Key, cp) == nil {
+		s.Key.Name = fleet.ClusterOf(cp).Name
+	}
+	s.Denied.Clear()
+	return nil
+}
+
 // Load reads the Cluster, its control plane and their objects.
 func (s *Session) Load(ctx context.Context) (*scope.Scope, error) {
 	cluster := &clusterv1.Cluster{}
@@ -81,12 +111,26 @@ func (s *Session) Load(ctx context.Context) (*scope.Scope, error) {
 		return nil, fmt.Errorf("failed to read Cluster %s: %w", s.Key, err)
 	}
 	key, ok := scope.ControlPlaneOf(cluster)
+	if cluster.Spec.Topology.IsDefined() && !cluster.Spec.ControlPlaneRef.IsDefined() {
+		return nil, notCreated
+	}
 	if !ok {
 		return nil, fmt.Errorf("the control plane of Cluster %s is %s %q, not an %s", s.Key, cluster.Spec.ControlPlaneRef.Kind, key.Name, scope.ControlPlaneKind.Kind)
 	}
 	cp := &controlplanev1.RKE2ControlPlane{}
-	if err := s.Client.Get(ctx, key, cp); err != nil {
+	if err := s.Client.Get(ctx, key, cp); apierrors.IsNotFound(err) && !cluster.DeletionTimestamp.IsZero() {
+		return nil, gone
+	} else if err != nil {
 		return nil, fmt.Errorf("failed to read RKE2ControlPlane %s: %w", key, err)
 	}
-	return scope.Load(ctx, s.Client, s.Client, cp)
+	// Cluster API sets the owner some time after the creation.
+	owned := cp.DeepCopy()
+	if !slices.ContainsFunc(cp.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == clusterv1.ClusterKind }) {
+		owned.OwnerReferences = []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: clusterv1.ClusterKind, Name: cluster.Name}}
+	}
+	sc, err := scope.Load(ctx, s.Client, s.Client, owned)
+	if err == nil {
+		sc.ControlPlane = cp
+	}
+	return sc, err
 }

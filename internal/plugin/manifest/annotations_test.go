@@ -18,7 +18,7 @@ func TestApplyKeepsTheAnnotationsOfOthers(t *testing.T) {
 		corev1.LastAppliedConfigAnnotation:         `{"metadata":{"annotations":{},"name":"a"}}`,
 		controlplanev1.AcceptedTemplatesAnnotation: "first",
 	}
-	m, err := Read(strings.NewReader("apiVersion: controlplane.cluster.x-k8s.io/v1beta2\nkind: RKE2ControlPlane\nmetadata: {name: a}"))
+	m, err := Read(strings.NewReader("apiVersion: controlplane.cluster.x-k8s.io/v1beta2\nkind: RKE2ControlPlane\nmetadata: {name: a}"), "a.yaml")
 	g.Expect(err).NotTo(HaveOccurred())
 	applied, err := m.Apply(t.Context(), stored)
 	g.Expect(err).NotTo(HaveOccurred())

@@ -20,7 +20,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
-const resource = "rke2controlplanes"
+const controlPlanes = "rke2controlplanes"
 
 // DryRun sends the patch of kubectl apply as a dry run, and returns why the API server refuses the patch: for the schema,
 // its rules, a webhook or a policy. override is a merge patch that takes precedence over the manifest. An error means
@@ -40,7 +40,7 @@ func (m Manifest) DryRun(ctx context.Context, config *rest.Config, stored *contr
 	if err != nil {
 		return nil, err
 	}
-	objects := c.Resource(object.GroupVersionKind().GroupVersion().WithResource(resource)).Namespace(stored.Namespace)
+	objects := c.Resource(object.GroupVersionKind().GroupVersion().WithResource(controlPlanes)).Namespace(stored.Namespace)
 	current, err := objects.Get(ctx, stored.Name, metav1.GetOptions{})
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func mayPatch(ctx context.Context, config *rest.Config, stored *controlplanev1.R
 	}
 	review, err := c.SelfSubjectAccessReviews().Create(ctx, &authorizationv1.SelfSubjectAccessReview{
 		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Verb: "patch", Group: controlplanev1.GroupVersion.Group, Resource: resource, Namespace: stored.Namespace, Name: stored.Name,
+			Verb: "patch", Group: controlplanev1.GroupVersion.Group, Resource: controlPlanes, Namespace: stored.Namespace, Name: stored.Name,
 		}},
 	}, metav1.CreateOptions{})
 	if err == nil && !review.Status.Allowed {

@@ -1,14 +1,15 @@
-// Package manifest computes what kubectl apply would make of a control plane, without a write.
+// Package manifest reads files as kubectl does, and computes what kubectl apply would make of a control plane, without a
+// write.
 package manifest
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+	"path"
 	"slices"
+	"strings"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	corev1 "k8s.io/api/core/v1"
@@ -18,7 +19,6 @@ import (
 	serializer "k8s.io/apimachinery/pkg/runtime/serializer/json"
 	"k8s.io/apimachinery/pkg/util/jsonmergepatch"
 	"k8s.io/apimachinery/pkg/util/validation/field"
-	"k8s.io/apimachinery/pkg/util/yaml"
 
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -27,54 +27,18 @@ import (
 	"github.com/drover-project/drover/internal/webhook/conversion"
 )
 
-// MaxSize is the maximum size of a manifest in bytes.
-const MaxSize = 8 << 20
+// Manifest contains the objects of files.
+type Manifest []Object
 
-// Manifest contains the objects of a file.
-type Manifest []unstructured.Unstructured
-
-// Read reads YAML or JSON documents. A list stands for its items.
-func Read(r io.Reader) (Manifest, error) {
-	data, err := io.ReadAll(io.LimitReader(r, MaxSize+1))
-	if err != nil {
-		return nil, err
-	}
-	if len(data) > MaxSize {
-		return nil, fmt.Errorf("the manifest is larger than %d MiB", MaxSize>>20)
-	}
-	out := Manifest{}
-	for decoder, n := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(data), len(data)), 1; ; n++ {
-		var raw runtime.RawExtension
-		err := decoder.Decode(&raw)
-		if errors.Is(err, io.EOF) {
-			return out, nil
-		}
-		if err == nil && len(raw.Raw) > 0 {
-			err = out.add(raw.Raw)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("document %d: %w", n, err)
-		}
-	}
-}
-
-func (m *Manifest) add(raw []byte) error {
-	object, _, err := unstructured.UnstructuredJSONScheme.Decode(raw, nil, nil)
-	switch object := object.(type) {
-	case *unstructured.UnstructuredList:
-		*m = append(*m, object.Items...)
-	case *unstructured.Unstructured:
-		*m = append(*m, *object)
-	}
-	if err != nil {
-		return errors.New("not a Kubernetes object with apiVersion and kind") // the cause quotes the document, which may be a Secret
-	}
-	return nil
+// Object is an object with the name of its file.
+type Object struct {
+	unstructured.Unstructured
+	Source string
 }
 
 // Find returns the objects of a kind and name that are in a namespace or have no namespace.
 func (m Manifest) Find(kind schema.GroupKind, namespace, name string) Manifest {
-	return slices.DeleteFunc(slices.Clone(m), func(o unstructured.Unstructured) bool {
+	return slices.DeleteFunc(slices.Clone(m), func(o Object) bool {
 		inOtherNamespace := o.GetNamespace() != "" && o.GetNamespace() != namespace
 		return o.GroupVersionKind().GroupKind() != kind || o.GetName() != name || inOtherNamespace
 	})
@@ -132,8 +96,12 @@ func (m Manifest) Doubts(stored *controlplanev1.RKE2ControlPlane) []string {
 // controlPlane returns a copy of the manifest's object for a control plane, without a status.
 func (m Manifest) controlPlane(stored *controlplanev1.RKE2ControlPlane) (*unstructured.Unstructured, error) {
 	found := m.Find(scope.ControlPlaneKind, stored.Namespace, stored.Name)
-	if len(found) != 1 {
-		return nil, fmt.Errorf("the manifest must contain RKE2ControlPlane %s/%s once, not %d times", stored.Namespace, stored.Name, len(found))
+	switch name := stored.Namespace + "/" + stored.Name; {
+	case len(found) == 0:
+		return nil, fmt.Errorf("the manifest lacks RKE2ControlPlane %s: %s", name, m.content())
+	case len(found) > 1:
+		return nil, fmt.Errorf("RKE2ControlPlane %s is in %s and again in %s: kubectl apply would apply one after the other; keep only one",
+			name, found[0].Source, found[1].Source)
 	}
 	object := found[0].DeepCopy()
 	delete(object.Object, "status")
@@ -142,6 +110,26 @@ func (m Manifest) controlPlane(stored *controlplanev1.RKE2ControlPlane) (*unstru
 		object.SetAnnotations(map[string]string{})
 	}
 	return object, nil
+}
+
+// content names the control planes of a manifest, or else its first objects.
+func (m Manifest) content() string {
+	const mostNamed = 3
+	if len(m) == 0 {
+		return "there is no object"
+	}
+	shown := slices.DeleteFunc(slices.Clone(m), func(o Object) bool { return o.GetKind() != scope.ControlPlaneKind.Kind })
+	if len(shown) == 0 {
+		shown = m
+	}
+	var names []string
+	for _, o := range shown[:min(len(shown), mostNamed)] {
+		names = append(names, fmt.Sprintf("%s %s (%s)", o.GetKind(), path.Join(o.GetNamespace(), o.GetName()), o.GetAPIVersion()))
+	}
+	if more := len(m) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return "the manifest has " + strings.Join(names, ", ")
 }
 
 // merge sets the fields of an object, and removes the fields that only the last applied object has.

@@ -25,7 +25,7 @@ func stored() *controlplanev1.RKE2ControlPlane {
 }
 
 func apply(t *testing.T, text string, cp *controlplanev1.RKE2ControlPlane) ([]string, error) {
-	m, err := Read(strings.NewReader(text))
+	m, err := Read(strings.NewReader(text), "a.yaml")
 	if err != nil {
 		return nil, err
 	}
@@ -66,15 +66,28 @@ func TestApply(t *testing.T) {
 
 func TestBadManifests(t *testing.T) {
 	for _, tc := range []struct{ text, want string }{
-		{"", "must contain RKE2ControlPlane shop/cp once, not 0 times"},
-		{strings.Replace(head, "cp}", "cp, namespace: other}", 1), "not 0 times"},
-		{head + "---\n" + head, "not 2 times"},
+		{"", "lacks RKE2ControlPlane shop/cp: there is no object"},
+		{strings.Replace(head, "cp}", "cp, namespace: other}", 1), "the manifest has RKE2ControlPlane other/cp (controlplane.cluster.x-k8s.io/v1beta2)"},
+		{secret + "---\n" + strings.Replace(head, "cp}", "prod}", 1), "the manifest has RKE2ControlPlane prod (controlplane.cluster.x-k8s.io/v1beta2), and 1 more"},
+		{secret, "the manifest has Secret cp (v1)"},
+		{head + "---\n" + head, "is in a.yaml and again in a.yaml"},
+		{strings.Replace(head, "cp}", "cp, annotations: {hold: x, order: 100}}", 1), "metadata.annotations[order] must be a text: put it in quotes"},
+		{strings.Replace(head, "cp}", "cp, labels: {canary: true}}", 1), "metadata.labels[canary] must be a text"},
+		{`{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a","labels":{"a":1}}}]}`, "item 1: metadata.labels[a]"},
+		{head + "---\napiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization", "for a kustomization, use -k"},
+		{head + "spec: {serverConfig: {etcd: {backupConfig: {retention: 36}}}}", "backupConfig.retention: Invalid value: must be a text: put it in quotes"},
+		{head + "spec: {agentConfig: {nodeAnnotations: {a: true}}}", "nodeAnnotations[a]: Invalid value: must be a text: put it in quotes"},
+		{head + "spec: {preRKE2Commands: [{hunter2: b}]}", "preRKE2Commands[0]: Invalid value: must be a text, and no list or map"},
+		{head + "spec: {preRKE2Commands: hunter2}", "preRKE2Commands: Invalid value: must be a list"},
+		{head + "spec: {rollout: {hold: 'true'}}", "hold: Invalid value: must be true or false, without quotes"},
+		{"{apiVersion: a/b/c, kind: Secret, metadata: {name: a}, stringData: {token: hunter2}}", "not a Kubernetes object"},
+		{strings.Replace(head, "cp}", "cp, annotations: [a]}", 1), "metadata.annotations must be a map"},
 		{head + "spec: {release: v1}", `unknown field "spec.release"`},
-		{head + "spec: {replicas: three}", "spec.replicas"},
+		{head + "spec: {replicas: three}", "spec.replicas: Invalid value: must be a whole number"},
 		{strings.Replace(head, "v1beta2", "v2", 1), "apiVersion controlplane.cluster.x-k8s.io/v2 is unknown"},
-		{head + "---\nstringData: {token: hunter2}", "document 2: not a Kubernetes object"},
-		{head + "---\nhunter2", "document 2: not a Kubernetes object"},
-		{head + "spec: [", "document 1: "},
+		{head + "---\nstringData: {token: hunter2}", "object 2: not a Kubernetes object"},
+		{head + "---\nhunter2", "object 2: not a Kubernetes object"},
+		{head + "spec: [", "error parsing a.yaml"},
 		{strings.Repeat("#", MaxSize+1), "larger than 8 MiB"},
 	} {
 		_, err := apply(t, tc.text, stored())

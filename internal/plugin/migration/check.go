@@ -46,7 +46,7 @@ func DefinitionsIn(m manifest.Manifest) (Definitions, error) {
 		if m[i].GroupVersionKind() != definitionKind {
 			continue
 		}
-		if err := out.add(&m[i]); err != nil {
+		if err := out.add(&m[i].Unstructured); err != nil {
 			return nil, err
 		}
 	}
@@ -119,12 +119,13 @@ func (s *survey) read(ctx context.Context) error {
 		return fmt.Errorf("failed to list the Deployments: %w", err)
 	}
 	s.managers = slices.DeleteFunc(deployments.Items, func(d appsv1.Deployment) bool {
-		return belongsToDrover(d.Labels) || d.DeletionTimestamp != nil || ptr.Deref(d.Spec.Replicas, 1) == 0
+		return BelongsToDrover(d.Labels) || d.DeletionTimestamp != nil || ptr.Deref(d.Spec.Replicas, 1) == 0
 	})
 	return nil
 }
 
-func belongsToDrover(set map[string]string) bool { return set["app.kubernetes.io/part-of"] == "drover" }
+// BelongsToDrover reports whether labels are those of an object of Drover's manifests.
+func BelongsToDrover(set map[string]string) bool { return set["app.kubernetes.io/part-of"] == "drover" }
 
 // each visits the objects of a kind in all namespaces.
 func (s *survey) each(ctx context.Context, kind kinds.GroupVersionKind, visit func(*unstructured.Unstructured) error, options ...client.ListOption) error {

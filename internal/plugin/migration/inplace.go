@@ -11,10 +11,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	runtimev1 "sigs.k8s.io/cluster-api/api/runtime/v1beta2"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
 const setTheMode = "Drover replaces the servers at the next upgrade, unless spec.rollout.inPlace.mode of the RKE2ControlPlane is Prefer or Require. " +
-	"Set the mode after you have replaced the providers, and before you end the pause (docs/operate/in-place.md)."
+	"Set the mode after you have replaced the providers, and before you end the pause (" + model.Manual + "operate/in-place.md)."
 
 // inPlace warns if CAPRKE2 updates servers in place. CAPRKE2 needs a feature gate and a runtime extension for that, and
 // has no field which Drover could read after the migration.
@@ -30,13 +32,13 @@ func (s *survey) inPlace(ctx context.Context) []Finding {
 	}
 	kind := runtimev1.GroupVersion.WithKind("ExtensionConfig")
 	extensions, err := s.find(ctx, kind, func(o *unstructured.Unstructured) []Finding {
-		if belongsToDrover(o.GetLabels()) || !updatesMachines(o) {
+		if BelongsToDrover(o.GetLabels()) || !updatesMachines(o) {
 			return nil
 		}
 		return []Finding{{
 			Result: Warning, Object: named(kind.Kind, "", o.GetName()),
 			Message: "Drover does not call this extension for in-place updates. " + setTheMode +
-				" For workers, replace the extension by Drover's (docs/operate/in-place-workers.md).",
+				" For workers, replace the extension by Drover's (" + model.Manual + "operate/in-place-workers.md).",
 		}}
 	})
 	if meta.IsNoMatchError(err) {

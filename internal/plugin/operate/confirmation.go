@@ -21,7 +21,7 @@ func (o *Operator) confirmation(ctx context.Context, r, dryRun *controlplanev1.R
 	if err := o.describe(ctx, dryRun, cp); err != nil {
 		return err
 	}
-	o.console.line("")
+	o.console.Line("")
 	if data.OtherCluster != "" && data.OtherCluster != options.AcceptOtherCluster {
 		return fmt.Errorf("the data belong to another cluster: to accept the data, use --accept-other-cluster %s", data.OtherCluster)
 	}
@@ -106,23 +106,23 @@ func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.Restore
 // describe prints what a dry run has found, and what a restore would cost.
 func (o *Operator) describe(ctx context.Context, dryRun *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane) error {
 	c, data := o.console, dryRun.Status.Snapshot
-	c.line("")
-	c.field("Cluster", "%s, control plane %s", o.cluster, cp.Name)
-	c.field("Data", "%s, %s, revision %d", source(dryRun), size(data.SizeBytes), data.Revision)
-	c.field("Version", "%s in the data, %s in spec.version", cmp.Or(data.Version, "unknown"), cp.Spec.Version)
-	c.field("Loses", "all changes since %s", moment(data.TakenAt))
+	c.Line("")
+	c.Field("Cluster", "%s, control plane %s", o.cluster, cp.Name)
+	c.Field("Data", "%s, %s, revision %d", source(dryRun), size(data.SizeBytes), data.Revision)
+	c.Field("Version", "%s in the data, %s in spec.version", cmp.Or(data.Version, "unknown"), cp.Spec.Version)
+	c.Field("Loses", "all changes since %s", moment(data.TakenAt))
 	switch {
 	case data.NewerSnapshot == "":
 	case dryRun.Spec.Source.NewestMember != nil:
-		c.field("Warning", "Snapshot %s has newer data than the member. To restore the snapshot instead, use --file.", data.NewerSnapshot)
+		c.Field("Warning", "Snapshot %s has newer data than the member. To restore the snapshot instead, use --file.", data.NewerSnapshot)
 	default:
-		c.field("Warning", "The bucket has the newer snapshot %s.", data.NewerSnapshot)
+		c.Field("Warning", "The bucket has the newer snapshot %s.", data.NewerSnapshot)
 	}
 	if data.OtherCluster != "" {
-		c.field("Warning", "The data belong to another cluster, %s. The Cluster gets the CAs and tokens of that cluster.", data.OtherCluster)
+		c.Field("Warning", "The data belong to another cluster, %s. The Cluster gets the CAs and tokens of that cluster.", data.OtherCluster)
 	}
 	if message := conditions.GetMessage(dryRun, controlplanev1.SnapshotVerifiedCondition); message != "" {
-		c.field("Note", "%s", message)
+		c.Field("Note", "%s", message)
 	}
 	return o.describeServers(ctx, cp)
 }
@@ -135,10 +135,10 @@ func (o *Operator) describeServers(ctx context.Context, cp *controlplanev1.RKE2C
 		return err
 	}
 	if names := machines.Names(); len(names) == 0 {
-		o.console.field("Deletes", "no Machine: the control plane has no server")
+		o.console.Field("Deletes", "no Machine: the control plane has no server")
 	} else {
 		slices.Sort(names)
-		o.console.field("Deletes", "the Machines of all servers, without a drain: %s", strings.Join(names, ", "))
+		o.console.Field("Deletes", "the Machines of all servers, without a drain: %s", strings.Join(names, ", "))
 	}
 	list := &controlplanev1.RKE2RestoreList{}
 	if err := o.client.List(ctx, list, client.InNamespace(o.cluster.Namespace)); err != nil {
@@ -148,9 +148,9 @@ func (o *Operator) describeServers(ctx context.Context, cp *controlplanev1.RKE2C
 		switch other := &list.Items[i]; {
 		case other.Spec.ClusterName != o.cluster.Name, other.Spec.VerifyOnly, ended(other):
 		case inProgress(other):
-			o.console.field("Warning", "%s is in progress. A new restore supersedes %s.", title(other), other.Name)
+			o.console.Field("Warning", "%s is in progress. A new restore supersedes %s.", title(other), other.Name)
 		default:
-			o.console.field("Warning", "%s has not started, and may run first. To cancel: %s", title(other), kubectl("delete", other))
+			o.console.Field("Warning", "%s has not started, and may run first. To cancel: %s", title(other), kubectl("delete", other))
 		}
 	}
 	return nil
@@ -169,7 +169,7 @@ func (o *Operator) chooseVersion(ctx context.Context, data controlplanev1.Restor
 	if !otherVersion(data, cp) {
 		return restore, nil
 	}
-	o.console.line("The data have another version than spec.version. Workers must not be newer than the servers.")
+	o.console.Line("The data have another version than spec.version. Workers must not be newer than the servers.")
 	for open := options.RestoreVersion == nil && !options.Yes; open; {
 		answer, err := o.console.ask(ctx, "Set spec.version to %s? [yes/no]", data.Version)
 		if err != nil {
@@ -181,11 +181,11 @@ func (o *Operator) chooseVersion(ctx context.Context, data controlplanev1.Restor
 	}
 	switch {
 	case restore:
-		o.console.line("The restore sets spec.version to %s.", data.Version)
+		o.console.Line("The restore sets spec.version to %s.", data.Version)
 	case options.RestoreVersion == nil && options.Yes:
-		o.console.line("The restore keeps spec.version %s, because --restore-version is not set.", cp.Spec.Version)
+		o.console.Line("The restore keeps spec.version %s, because --restore-version is not set.", cp.Spec.Version)
 	default:
-		o.console.line("The restore keeps spec.version %s.", cp.Spec.Version)
+		o.console.Line("The restore keeps spec.version %s.", cp.Spec.Version)
 	}
 	return restore, nil
 }

@@ -16,15 +16,19 @@ const cleanupTimeout = 30 * time.Second
 
 var errDeleted = errors.New("was deleted")
 
+// IsMissing reports whether an error shows that an object does not exist. A proxy, or an API server that starts, responds
+// with 404 as well.
+func IsMissing(err error) bool {
+	return apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err)
+}
+
 // reread returns the current state of an object. An object that was created again with
 // the same name counts as deleted.
 func reread[T client.Object](ctx context.Context, o *Operator, obj T) (T, error) {
 	now := blank(obj)
 	err := o.client.Get(ctx, client.ObjectKeyFromObject(obj), now)
-	// A proxy, or an API server that starts, responds with 404 as well.
-	missing := apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err)
 	replacedOrDeleting := err == nil && (now.GetUID() != obj.GetUID() || now.GetDeletionTimestamp() != nil)
-	if missing || replacedOrDeleting {
+	if IsMissing(err) || replacedOrDeleting {
 		return obj, fmt.Errorf("%s %w", title(obj), errDeleted)
 	}
 	if err != nil {
@@ -46,7 +50,7 @@ func follow[T client.Object](ctx context.Context, o *Operator, obj T, timeout ti
 	report := func(text string) {
 		if text != "" && text != printed {
 			printed = text
-			o.console.line("%7s  %s", time.Since(began).Round(time.Second), text)
+			o.console.Line("%7s  %s", time.Since(began).Round(time.Second), text)
 		}
 	}
 	err := wait.PollUntilContextCancel(waiting, o.pause, true, func(ctx context.Context) (bool, error) {

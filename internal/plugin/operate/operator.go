@@ -11,10 +11,12 @@ import (
 	"strings"
 	"time"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -27,9 +29,9 @@ import (
 	"github.com/drover-project/drover/internal/plugin/readonly"
 )
 
-// fieldManager owns the fields that the plugin writes. Flux removes the fields of each manager whose name begins with
+// FieldManager owns the fields that the plugin writes. Flux removes the fields of each manager whose name begins with
 // "kubectl", as the user agent of the plugin does.
-const fieldManager = "drover-plugin"
+const FieldManager = "drover-plugin"
 
 var errNoCluster = errors.New("does not exist")
 
@@ -59,19 +61,30 @@ type Options struct {
 	Timeout time.Duration
 }
 
-// New returns an Operator for a Cluster. Nothing is read yet.
-func New(config *rest.Config, cluster client.ObjectKey, console *Console) (*Operator, error) {
+// NewClient returns a client for the writes of the plugin.
+func NewClient(config *rest.Config) (client.Client, error) {
 	config = rest.CopyConfig(config)
 	if config.Timeout == 0 {
 		config.Timeout = readonly.CallTimeout
 	}
+	// Requests follow each other, and need no rate limit.
+	config.QPS = -1
 	scheme := runtime.NewScheme()
-	if err := errors.Join(clusterv1.AddToScheme(scheme), controlplanev1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(clientgoscheme.AddToScheme(scheme), apiextensionsv1.AddToScheme(scheme), clusterv1.AddToScheme(scheme), controlplanev1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("failed to register kinds: %w", err)
 	}
-	c, err := client.New(config, client.Options{Scheme: scheme, FieldOwner: fieldManager})
+	c, err := client.New(config, client.Options{Scheme: scheme, FieldOwner: FieldManager})
 	if err != nil {
 		return nil, fmt.Errorf("failed to create a client of the management cluster: %w", err)
+	}
+	return c, nil
+}
+
+// New returns an Operator for a Cluster. Nothing is read yet.
+func New(config *rest.Config, cluster client.ObjectKey, console *Console) (*Operator, error) {
+	c, err := NewClient(config)
+	if err != nil {
+		return nil, err
 	}
 	return &Operator{client: c, cluster: cluster, console: console, pause: time.Second, patience: 2 * time.Minute, lag: 15 * time.Second}, nil
 }

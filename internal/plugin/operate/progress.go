@@ -86,9 +86,9 @@ func (o *Operator) followRestore(ctx context.Context, r *controlplanev1.RKE2Rest
 		return endedError(r, reason(r), progress(r))
 	}
 	if err := unconfirmed(r, confirmed); err != nil {
-		o.console.field("Warning", "The restore has started without further confirmation, but %s.", err)
+		o.console.Field("Warning", "The restore has started without further confirmation, but %s.", err)
 	}
-	o.console.line("%s is completed. Cluster %s has the data of %s.", title(r), o.cluster, moment(r.Status.Snapshot.TakenAt))
+	o.console.Line("%s is completed. Cluster %s has the data of %s.", title(r), o.cluster, moment(r.Status.Snapshot.TakenAt))
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // RestoreOptions describe a restore. Set at most one of File, Snapshot and NewestMember.
@@ -46,7 +47,7 @@ func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
 func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	cp, err := o.withBucket(ctx)
 	if errors.Is(err, errNoCluster) {
-		return fmt.Errorf("%w: to restore in a new management cluster, see docs/operate/disaster-recovery.md", err)
+		return fmt.Errorf("%w: to restore in a new management cluster, see "+model.Manual+"operate/disaster-recovery.md", err)
 	}
 	if err != nil {
 		return err
@@ -66,9 +67,9 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	if err := o.create(ctx, dryRun); err != nil {
 		return err
 	}
-	o.console.line("Verifying %s with the dry run %s. The dry run changes nothing.", source(dryRun), title(dryRun))
+	o.console.Line("Verifying %s with the dry run %s. The dry run changes nothing.", source(dryRun), title(dryRun))
 	if options.VerifyOnly && !options.Wait {
-		o.console.line("Watch the dry run: %s -w", kubectl("get", dryRun))
+		o.console.Line("Watch the dry run: %s -w", kubectl("get", dryRun))
 		return nil
 	}
 	if dryRun, err = o.dryRun(ctx, dryRun, cp, options); err != nil {
@@ -78,7 +79,7 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 		if err := o.describe(ctx, dryRun, cp); err != nil {
 			return err
 		}
-		o.console.line("The dry run has passed. Nothing was deleted or restored.")
+		o.console.Line("The dry run has passed. Nothing was deleted or restored.")
 		return nil
 	}
 	if err := o.confirmation(ctx, r, dryRun, cp, options); err != nil {
@@ -87,9 +88,9 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	if err := o.create(ctx, r); err != nil {
 		return err
 	}
-	o.console.line("Created %s.", title(r))
+	o.console.Line("Created %s.", title(r))
 	if !options.Wait {
-		o.console.line("Watch the restore: %s -w", kubectl("get", r))
+		o.console.Line("Watch the restore: %s -w", kubectl("get", r))
 		return nil
 	}
 	return o.followRestore(ctx, r, dryRun.Status.Snapshot, cp, options.Timeout)

@@ -88,7 +88,7 @@ func (o *Operator) rotate(ctx context.Context, options RotateOptions) error {
 	if err := o.create(ctx, r); err != nil {
 		return err
 	}
-	o.console.line("Created %s.", title(r))
+	o.console.Line("Created %s.", title(r))
 	return o.followRotation(ctx, r, options, requested)
 }
 
@@ -145,13 +145,13 @@ func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, o
 		if err := o.create(ctx, r); err != nil {
 			return err
 		}
-		o.console.line("%s was deleted after its start, and goes on. No further rotation is requested.", title(r))
+		o.console.Line("%s was deleted after its start, and goes on. No further rotation is requested.", title(r))
 		return o.followRotation(ctx, r, options, recreated)
 	case r.Spec.What != options.What || cmp.Or(options.Name, r.Name) != r.Name:
 		return fmt.Errorf("another operation has not ended: %s rotates %s; to follow that rotation: kubectl drover rotate %s %s -n %s",
 			title(r), noun(r.Spec.What), o.cluster.Name, subjects[r.Spec.What], o.cluster.Namespace)
 	}
-	o.console.line("%s already rotates %s. No further rotation is requested.", title(r), noun(r.Spec.What))
+	o.console.Line("%s already rotates %s. No further rotation is requested.", title(r), noun(r.Spec.What))
 	before := r.DeepCopy()
 	r.Spec.AcceptOutage = r.Spec.AcceptOutage || options.AcceptOutage
 	r.Spec.SkipSnapshot = r.Spec.SkipSnapshot || options.SkipSnapshot
@@ -159,7 +159,7 @@ func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, o
 		if err := o.client.Patch(ctx, r, client.MergeFrom(before)); err != nil {
 			return fmt.Errorf("failed to change %s: %w", title(r), err)
 		}
-		o.console.line("Changed the spec: acceptOutage is %t, skipSnapshot is %t.", r.Spec.AcceptOutage, r.Spec.SkipSnapshot)
+		o.console.Line("Changed the spec: acceptOutage is %t, skipSnapshot is %t.", r.Spec.AcceptOutage, r.Spec.SkipSnapshot)
 	}
 	return o.followRotation(ctx, r, options, existing)
 }
@@ -233,7 +233,7 @@ func (o *Operator) settled(ctx context.Context) (cp *controlplanev1.RKE2ControlP
 				o.cluster, strings.TrimSuffix(string(c.State)+": "+c.Message, ": "), o.explainCommand())
 		}
 		if first {
-			o.console.line("The state of Cluster %s is %s. Waiting up to %s for a newer status.", o.cluster, c.State, o.lag)
+			o.console.Line("The state of Cluster %s is %s. Waiting up to %s for a newer status.", o.cluster, c.State, o.lag)
 		}
 		return false, nil
 	})

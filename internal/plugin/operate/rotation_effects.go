@@ -66,31 +66,31 @@ func (e effects) describe(c *Console, cluster client.ObjectKey) {
 		keeps = "the CAs, the agent token, and the previous token for older snapshots"
 		workers = "no restart, unless the cluster is adopted: there RKE2 restarts once on each worker, which shares the token"
 	}
-	c.field("Cluster", "%s, control plane %s", cluster, e.controlPlane)
-	c.field("Rotates", "%s", rotates)
-	c.field("Keeps", "%s", keeps)
-	c.field("Snapshot", "%s", e.snapshot())
+	c.Field("Cluster", "%s, control plane %s", cluster, e.controlPlane)
+	c.Field("Rotates", "%s", rotates)
+	c.Field("Keeps", "%s", keeps)
+	c.Field("Snapshot", "%s", e.snapshot())
 	servers := fmt.Sprintf("each of the %d servers, one at a time", e.servers)
 	if e.servers == 1 {
 		servers = "the only server"
 	}
-	c.field("Servers", "RKE2 restarts %s on %s", times, servers)
-	c.field("Workers", "%s", workers)
+	c.Field("Servers", "RKE2 restarts %s on %s", times, servers)
+	c.Field("Workers", "%s", workers)
 	if e.spec.What == controlplanev1.RotateToken {
-		c.field("Afterwards", "Only the new token opens new snapshots. Renew your copy outside the management cluster: kubectl drover export %s -n %s --output-file FILE",
+		c.Field("Afterwards", "Only the new token opens new snapshots. Renew your copy outside the management cluster: kubectl drover export %s -n %s --output-file FILE",
 			cluster.Name, cluster.Namespace)
 	}
 	if e.servers == 1 {
-		c.field("Outage", "The Kubernetes API can be unavailable during each restart. Workloads keep running.")
+		c.Field("Outage", "The Kubernetes API can be unavailable during each restart. Workloads keep running.")
 	}
 	if e.losesQuorum() {
-		c.field("Outage", "With two etcd members, each restart costs the quorum, and the Kubernetes API with it. Workloads keep running.")
+		c.Field("Outage", "With two etcd members, each restart costs the quorum, and the Kubernetes API with it. Workloads keep running.")
 	}
 	if e.hidesSecrets() {
-		c.field("Outage", "With secretbox, one server replaces the key. Each other server can't read Secrets until its restart.")
-		c.field("Warning", "All writes of Secrets are refused until the last server has restarted, so that no Secret is lost.")
+		c.Field("Outage", "With secretbox, one server replaces the key. Each other server can't read Secrets until its restart.")
+		c.Field("Warning", "All writes of Secrets are refused until the last server has restarted, so that no Secret is lost.")
 	}
-	c.line("")
+	c.Line("")
 }
 
 func (e effects) snapshot() string {

@@ -154,9 +154,9 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 	switch {
 	case state == stateCompleted:
 		if text := message(r); text != "" {
-			o.console.line("%s", text)
+			o.console.Line("%s", text)
 		}
-		o.console.line("%s is completed.", title(r))
+		o.console.Line("%s is completed.", title(r))
 		return nil
 	case state == stateAccepted:
 		o.printWatchCommand(r)
@@ -173,7 +173,7 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 }
 
 func (o *Operator) printWatchCommand(r *controlplanev1.RKE2Rotation) {
-	o.console.line("Watch the rotation: %s -w", kubectl("get", r))
+	o.console.Line("Watch the rotation: %s -w", kubectl("get", r))
 }
 
 // afterFailedWait adds to the error of a wait what becomes of the rotation.

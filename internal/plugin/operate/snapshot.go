@@ -36,9 +36,9 @@ func (o *Operator) snapshot(ctx context.Context, options Options, policy control
 	if err := o.create(ctx, s); err != nil {
 		return err
 	}
-	o.console.line("Created %s for Cluster %s.", title(s), o.cluster)
+	o.console.Line("Created %s for Cluster %s.", title(s), o.cluster)
 	if !options.Wait {
-		o.console.line("Watch the snapshot: %s -w", kubectl("get", s))
+		o.console.Line("Watch the snapshot: %s -w", kubectl("get", s))
 		return nil
 	}
 	s, err := follow(ctx, o, s, options.Timeout, cause, func(s *controlplanev1.RKE2Snapshot) bool { return available(s) || fileMissing(s) })
@@ -50,9 +50,9 @@ func (o *Operator) snapshot(ctx context.Context, options Options, policy control
 	case fileMissing(s):
 		return fmt.Errorf("the file of %s is missing: %s", title(s), cause(s))
 	}
-	o.console.field("File", "%s", s.Status.File)
-	o.console.field("Size", "%s", size(s.Status.SizeBytes))
-	o.console.field("Taken", "%s", moment(s.Status.TakenAt))
+	o.console.Field("File", "%s", s.Status.File)
+	o.console.Field("Size", "%s", size(s.Status.SizeBytes))
+	o.console.Field("Taken", "%s", moment(s.Status.TakenAt))
 	return nil
 }
 
@@ -95,7 +95,7 @@ func (o *Operator) offer(ctx context.Context) error {
 		return s.Spec.ClusterName != o.cluster.Name || !available(&s)
 	})
 	if len(found) == 0 {
-		o.console.line("Cluster %s has no available RKE2Snapshot.", o.cluster)
+		o.console.Line("Cluster %s has no available RKE2Snapshot.", o.cluster)
 	}
 	slices.SortStableFunc(found, func(a, b controlplanev1.RKE2Snapshot) int { return b.Status.TakenAt.Compare(a.Status.TakenAt.Time) })
 	found = found[:min(len(found), listed)]
@@ -106,11 +106,11 @@ func (o *Operator) offer(ctx context.Context) error {
 	}
 	for i, s := range found {
 		if i == 0 {
-			o.console.line(row, "TAKEN", "SIZE", width, heading, "FILE")
+			o.console.Line(row, "TAKEN", "SIZE", width, heading, "FILE")
 		}
-		o.console.line(row, moment(s.Status.TakenAt), size(s.Status.SizeBytes), width, s.Name, s.Status.File)
+		o.console.Line(row, moment(s.Status.TakenAt), size(s.Status.SizeBytes), width, s.Name, s.Status.File)
 	}
-	o.console.line("Drover reads the bucket every 10 minutes, so newer files may be missing here. --file takes any file of the bucket.")
+	o.console.Line("Drover reads the bucket every 10 minutes, so newer files may be missing here. --file takes any file of the bucket.")
 	return nil
 }
 

@@ -13,7 +13,9 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/verdict"
 )
@@ -46,7 +48,7 @@ func partOf[T any](items []T) part[T] {
 	return part[T]{Items: items[:n], More: len(items) - n}
 }
 
-// wait is a reported wait with the advice of its rule.
+// wait is a reported wait with the advice that applies.
 type wait struct {
 	controlplanev1.Wait
 	Why     string   `json:"why,omitzero"`
@@ -90,7 +92,16 @@ func waitsOf(reported []controlplanev1.Wait) []wait {
 		if w.NeedsOperator {
 			w.Runbook = verdict.Runbook(report.WaitOf(w))
 		}
-		out = append(out, wait{Wait: w, Why: rule.Why, Next: rule.Next, Options: rule.Options})
+		shown := wait{Wait: *w.DeepCopy(), Why: rule.Why, Next: rule.Next}
+		if explain.TakesAdvice(report.WaitOf(w)) {
+			shown.Options = rule.OptionsFor(model.Observation{})
+		} else {
+			shown.Message = explain.Message(report.WaitOf(w))
+			for i := range shown.Blockers {
+				shown.Blockers[i].Unblock = ""
+			}
+		}
+		out = append(out, shown)
 	}
 	return out
 }

@@ -96,6 +96,10 @@ func (r *reader) observe(ctx context.Context) (*inspect.Seen, error) {
 		r.scope = sc
 		r.stored = sc.ControlPlane
 		sc.ControlPlane = r.withVersion(r.Target.String())
+		if r.AcceptsHold {
+			sc.ControlPlane.Spec.Rollout.Hold = nil
+			delete(sc.ControlPlane.Annotations, controlplanev1.HoldRolloutAnnotation)
+		}
 		return nil
 	})
 	if err == nil {

@@ -16,7 +16,8 @@ const view = byId("cluster", HTMLElement);
  */
 export function showCluster(c, details, problem) {
   const waits = details?.waits ?? [];
-  const unexplained = waits.some((w) => w.message === c.message) || !details ? (c.warnings ?? []) : summary.messages(c);
+  const unexplained =
+    waits.some((w) => w.message === c.message) || !details ? [...(c.warnings ?? []), ...(c.notes ?? [])] : summary.messages(c);
   const notes = [...unexplained, ...(details?.held ?? []).filter((text) => !waits.some((w) => w.message.includes(text)))];
   const isLinkedBelow = waits.some((w) => w.message === c.message && w.runbook);
   const help = el("dl", {}, ...runbook(!isLinkedBelow && c.runbook), ...more(c));
@@ -96,7 +97,7 @@ function wait(w, c) {
     el("code", {}, w.rule),
   );
   const advice = [
-    entry("Blocked by", list(blockers)),
+    entry(needsOperator ? "Blocked by" : "Depends on", list(blockers)),
     entry("Advice", list((w.options ?? []).map((option) => [sentence(option)]))),
     entry("Why", w.why),
     entry("Next", w.next && sentence(w.next)),

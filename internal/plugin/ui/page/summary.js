@@ -40,7 +40,7 @@ export function state(c) {
  * @param {Cluster} c
  */
 export function messages(c) {
-  return [c.message ?? "", ...(c.warnings ?? [])].filter(Boolean);
+  return [c.message ?? "", ...(c.warnings ?? []), ...(c.notes ?? [])].filter(Boolean);
 }
 
 /**

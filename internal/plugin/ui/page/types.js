@@ -12,6 +12,7 @@
  * @property {string} [message]
  * @property {string} [since]
  * @property {string[]} [warnings]
+ * @property {string[]} [notes]
  * @property {string} version
  * @property {{ version: string, replicas?: number }[]} [versions]
  * @property {{ desired: number, current: number, ready: number, upToDate?: number }} replicas

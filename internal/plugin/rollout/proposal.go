@@ -1,0 +1,197 @@
+package rollout
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/operate"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// proposal is an upgrade before the first write.
+type proposal struct {
+	target   version.Version
+	clusters []*cluster
+	// checks and plans have an entry for each cluster whose servers do not have the version yet.
+	checks map[client.ObjectKey]check.Cluster
+	plans  map[client.ObjectKey]check.Plan
+}
+
+// writes returns the fields that the command would set.
+func (p *proposal) writes() (servers, workers []field) {
+	for _, c := range p.clusters {
+		if f := c.serverField(); f.value != p.target.String() {
+			servers = append(servers, f)
+		}
+		for _, g := range c.groups {
+			if p.sets(c, g) && g.field().instruction(p.target) == "" {
+				workers = append(workers, g.field())
+			}
+		}
+	}
+	return servers, workers
+}
+
+// sets reports whether a group gets the version from a user or this command, and not from Cluster API.
+func (p *proposal) sets(c *cluster, g group) bool {
+	return g.version != p.target.String() && !g.followsTopology(p.target) && g.leftOut(p.target, c.object.Spec.Topology) == ""
+}
+
+// instructions returns what the user has to change in Git or in Helm's values before the servers begin.
+func (p *proposal) instructions() []string {
+	var out []string
+	servers, _ := p.writes()
+	for _, f := range servers {
+		if text := f.instruction(p.target); text != "" {
+			out = append(out, text)
+		}
+	}
+	return out
+}
+
+// write prints the answer and the summary. The error is the reason for which the upgrade does not begin.
+func (p *proposal) write(console *operate.Console) error {
+	headline, err := p.headline()
+	console.Line("%s", headline)
+	for _, c := range p.clusters {
+		console.Line("")
+		p.writeCluster(console, c)
+	}
+	if instructions := p.instructions(); len(instructions) > 0 {
+		console.Line("")
+		console.Field("To do", "- %s", instructions[0])
+		for _, text := range instructions[1:] {
+			console.Field("", "- %s", text)
+		}
+		console.Field("", "- then run this command again, to follow the upgrade")
+	} else if err != nil {
+		console.Line("")
+		console.Line("Follow the advice, or accept a finding with --skip CHECK.")
+	}
+	if len(p.clusters) > 1 { // the first line may have left the screen
+		console.Line("")
+		console.Line("%s", headline)
+	}
+	if n := p.unlimited(); n > 1 && err == nil {
+		console.Line("Without waves or a limit of rollouts, %d clusters can begin at once.", n)
+	}
+	if err == nil {
+		console.Line("")
+	}
+	return err
+}
+
+// unlimited counts the clusters that get the version, and that wait for no other cluster.
+func (p *proposal) unlimited() int {
+	n := 0
+	for _, c := range p.clusters {
+		if _, isNew := p.checks[c.key]; isNew && c.plane.Status.RolloutsUnlimited && c.plane.Status.Wave == nil {
+			n++
+		}
+	}
+	return n
+}
+
+func (p *proposal) headline() (string, error) {
+	servers, workers := p.writes()
+	subject := "the cluster"
+	if len(p.clusters) > 1 {
+		subject = explain.Plural(len(p.clusters), "cluster")
+	}
+	const unchanged = ". Nothing is changed."
+	if names := p.failed(check.Blocked); names != "" {
+		return explain.FirstThatFits("Needs you: blocked by the check "+names+unchanged, "Needs you: checks block the upgrade"+unchanged), ErrNeedsOperator
+	}
+	if names := p.failed(check.Unknown); names != "" {
+		return explain.FirstThatFits("Needs you: no result of the check "+names+unchanged, "Needs you: checks have no result"+unchanged), ErrUnknown
+	}
+	switch {
+	case len(p.instructions()) > 0:
+		return "Needs you: another tool owns the version" + unchanged, ErrNeedsOperator
+	case len(servers) > 0:
+		return fmt.Sprintf("Ready to upgrade %s to %s.", subject, p.target), nil
+	case len(workers) > 0:
+		return fmt.Sprintf("Ready to upgrade the workers to %s, after the servers.", p.target), nil
+	default:
+		return fmt.Sprintf("The version %s is already set.", p.target), nil
+	}
+}
+
+// failed returns the names of the checks with a result, empty for none.
+func (p *proposal) failed(result check.Result) string {
+	var names []string
+	for _, c := range p.checks {
+		for _, one := range c.Checks {
+			if one.Result == result {
+				names = append(names, string(one.Name))
+			}
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), ", ")
+}
+
+func (p *proposal) writeCluster(console *operate.Console, c *cluster) {
+	checked, isNew := p.checks[c.key]
+	if !isNew {
+		console.Field("Cluster", "%s", c.key)
+		console.Field("Servers", "%s has the version", c.serverField().title)
+	} else {
+		console.Field("Cluster", "%s, from %s", c.key, c.serverField().value)
+		console.Field("Checks", "%s", checked.Count())
+		console.Lines(checked.Findings())
+		if plan := p.plans[c.key]; plan.Settled {
+			console.Field("Servers", "%s", serversText(plan, c.plane.Spec.ReplicasOrDefault()))
+		}
+	}
+	heading := "Workers"
+	for _, g := range c.groups {
+		console.Field(heading, "%s %s", g.title(), p.groupText(c, g))
+		heading = ""
+	}
+	if reason, _ := desired.Hold(c.plane); reason != "" {
+		console.Field("Hold", "%s; no server is begun before: %s", reason, c.command("resume"))
+	}
+}
+
+func serversText(plan check.Plan, servers int32) string {
+	var parts []string
+	if plan.Replaced > 0 {
+		parts = append(parts, fmt.Sprintf("%d replaced", plan.Replaced))
+	}
+	if plan.InPlace > 0 {
+		parts = append(parts, fmt.Sprintf("%d changed in place", plan.InPlace))
+	}
+	switch {
+	case len(parts) == 0:
+		return "no server changes"
+	case servers > 1:
+		parts = append(parts, "one at a time")
+	case plan.InPlace > 0:
+		parts = append(parts, "without an API while RKE2 restarts")
+	}
+	return strings.Join(parts, ", ") + plan.ScheduleText()
+}
+
+func (p *proposal) groupText(c *cluster, g group) string {
+	workers := "(" + explain.Plural(int(g.desired), "worker") + ")"
+	reason, instruction := g.leftOut(p.target, c.object.Spec.Topology), g.field().instruction(p.target)
+	switch {
+	case reason != "":
+		return workers + " is left out: the group " + reason
+	case g.version == p.target.String():
+		return workers + " has the version"
+	case g.followsTopology(p.target):
+		return workers + ", after the servers, by the topology"
+	case instruction != "":
+		return workers + " needs you after the servers: " + instruction
+	default:
+		return workers + ", after the servers"
+	}
+}

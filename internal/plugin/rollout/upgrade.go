@@ -1,0 +1,155 @@
+package rollout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/plugin/operate"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// The results that are no failures. The Console has the details.
+var (
+	// ErrNeedsOperator means that the command can't go on without an operator.
+	ErrNeedsOperator = errors.New("an operator has to act")
+	// ErrUnknown means that a check could not be made.
+	ErrUnknown = errors.New("a check is unknown")
+	// ErrInProgress means that the command has ended before the upgrade.
+	ErrInProgress = errors.New("the upgrade is in progress")
+)
+
+var errInterrupted = errors.New("interrupted: nothing is changed")
+
+// Upgrade sets a version for the servers and then for the workers of clusters, and follows the rollouts.
+type Upgrade struct {
+	Client  client.Client
+	Console *operate.Console
+	// Gather returns the facts for the checks of each cluster, in any order.
+	Gather func(context.Context, []client.ObjectKey) []check.Facts
+	// Checks has the version.
+	Checks check.Options
+	// DryRun ends before the question, Yes answers the question, and NoWait ends after the first writes.
+	DryRun, Yes, NoWait bool
+	// Timeout limits the watching. Zero means no limit.
+	Timeout time.Duration
+	// Pause is the time between two reads.
+	Pause time.Duration
+
+	// expected has an entry for each group of workers that the user has confirmed: the version in the summary, and later the target.
+	expected map[types.UID]string
+	// began is when the command began to follow.
+	began     time.Time
+	deletions map[types.UID]deletion
+}
+
+func (u *Upgrade) target() version.Version { return u.Checks.Target }
+
+// Run upgrades the clusters. If one cluster is not ready for the version, none gets it: a wave would otherwise begin without
+// its canary.
+func (u *Upgrade) Run(ctx context.Context, keys []client.ObjectKey) error {
+	clusters, err := readWithWorkers(ctx, u.Client, keys)
+	if err != nil {
+		return err
+	}
+	for _, c := range clusters {
+		if missing := c.missing(); missing != "" {
+			return errors.New(missing)
+		}
+	}
+	slices.SortStableFunc(clusters, func(a, b *cluster) int {
+		return cmp.Or(cmp.Compare(desired.Order(a.plane), desired.Order(b.plane)), cmp.Compare(a.key.String(), b.key.String()))
+	})
+	p, err := u.propose(ctx, clusters)
+	if err != nil {
+		return err
+	}
+	if err := u.tryWrites(ctx, p); err != nil {
+		return err
+	}
+	if err := p.write(u.Console); err != nil {
+		return err
+	}
+	if err := u.begin(ctx, p); err != nil || u.DryRun {
+		return err
+	}
+	return u.follow(ctx, keys)
+}
+
+// propose runs the checks for the clusters whose servers do not have the version yet.
+func (u *Upgrade) propose(ctx context.Context, clusters []*cluster) (*proposal, error) {
+	p := &proposal{target: u.target(), clusters: clusters, checks: map[client.ObjectKey]check.Cluster{}, plans: map[client.ObjectKey]check.Plan{}}
+	u.expected = map[types.UID]string{}
+	u.deletions = map[types.UID]deletion{}
+	var unchecked []client.ObjectKey
+	for _, c := range clusters {
+		if c.serverField().value != p.target.String() {
+			unchecked = append(unchecked, c.key)
+		}
+		for _, g := range c.groups {
+			if g.leftOut(p.target, c.object.Spec.Topology) == "" {
+				u.expected[g.GetUID()] = g.version
+			}
+		}
+	}
+	for _, facts := range u.Gather(ctx, unchecked) {
+		key := client.ObjectKey{Namespace: facts.Namespace, Name: facts.Name}
+		p.checks[key] = check.Judge(u.Checks, facts)
+		p.plans[key] = facts.Plan.Value
+	}
+	if ctx.Err() != nil {
+		return nil, errInterrupted
+	}
+	return p, nil
+}
+
+// tryWrites sends each write as a dry run, so that a missing permission or a refusal shows before the question.
+func (u *Upgrade) tryWrites(ctx context.Context, p *proposal) error {
+	if _, stops := p.headline(); stops != nil {
+		return nil //nolint:nilerr // the summary has the reason
+	}
+	for _, f := range slices.Concat(p.writes()) {
+		if ctx.Err() != nil {
+			return errInterrupted
+		}
+		if err := f.set(ctx, u.Client, p.target, client.DryRunAll); err != nil {
+			return fmt.Errorf("nothing is changed, because a dry run has %w", err)
+		}
+	}
+	return nil
+}
+
+// begin asks the user, and then sets the version of all servers, the earliest wave first.
+func (u *Upgrade) begin(ctx context.Context, p *proposal) error {
+	servers, workers := p.writes()
+	if len(servers)+len(workers) == 0 {
+		return nil
+	}
+	if u.DryRun {
+		u.Console.Line("This is a dry run: nothing is changed.")
+		return nil
+	}
+	if !u.Yes {
+		if err := u.Console.Confirm(ctx, "Upgrade now?"); err != nil {
+			return fmt.Errorf("nothing is changed: %w", err)
+		}
+	}
+	for i, f := range servers {
+		err := ctx.Err()
+		if err == nil {
+			err = f.set(ctx, u.Client, p.target)
+		}
+		if err != nil {
+			return fmt.Errorf("%d of %d clusters have the version; run the command again: %w", i, len(servers), err)
+		}
+	}
+	return nil
+}
