@@ -67,8 +67,8 @@ func TestReleasesAreNamedByCommitsOnOnePage(t *testing.T) {
 	commit := regexp.MustCompile(`\b(08b6d64|f8f0bc6|dd61ac4|7bd024d)`)
 	withFigures := []string{"performance.md", "explored.md"}
 	for _, p := range append(allPages(t), page{path: "README", text: read(t, "README.md")}, page{path: "CHANGELOG", text: read(t, "CHANGELOG.md")}) {
-		if p.path != "compatibility.md" && !slices.Contains(withFigures, p.path) && commit.MatchString(p.text) {
-			t.Errorf("%s names the commit %s; link to compatibility.md instead", p.path, commit.FindString(p.text))
+		if p.path != "early-builds.md" && !slices.Contains(withFigures, p.path) && commit.MatchString(p.text) {
+			t.Errorf("%s names the commit %s; link to early-builds.md instead", p.path, commit.FindString(p.text))
 		}
 	}
 }

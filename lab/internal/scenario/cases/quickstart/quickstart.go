@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
-	"github.com/drover-project/drover/lab/internal/scenario/harness/guide"
 )
 
 // Page is the scenario quickstart.
@@ -66,13 +65,7 @@ func useLab(ctx context.Context, r *harness.Run, reader *reader) {
 
 func upgrade(ctx context.Context, c *harness.Cluster, reader *reader) {
 	r := c.Run
-	reader.Paste(ctx, "kubectl drover plan").CheckSample(r)
-	reader.Paste(ctx, "patch rke2controlplane")
-	// The sample of this block shows one moment of many.
-	progress := reader.Paste(ctx, "kubectl drover explain", guide.InProgress).Output
-	for _, want := range []string{"1 cluster: 1 in progress", "rolling out, in progress"} {
-		r.Check("plugin", "reports "+want, strings.Contains(progress, want), "%s", harness.FoundLine(progress, "in progress"))
-	}
+	reader.Paste(ctx, "kubectl drover upgrade").CheckSample(r)
 	nodes := reader.Paste(ctx, "get nodes")
 	nodes.CheckSample(r)
 	onlyNew := strings.Contains(nodes.Output, harness.VersionNew) && !strings.Contains(nodes.Output, harness.VersionOld)

@@ -123,7 +123,7 @@ func backUp(ctx context.Context, c *harness.Cluster, reader *guide.Reader) {
 func upgrade(ctx context.Context, c *harness.Cluster, reader *guide.Reader) {
 	c.Run.Note("upgrading in place")
 	began := time.Now()
-	reader.Paste(ctx, "patch rke2controlplane")
+	reader.Paste(ctx, "kubectl drover upgrade")
 	c.WaitComplete(ctx, c.Spec.Servers, harness.VersionNew)
 	checkNodes(c, reader.Paste(ctx, "get nodes"), harness.VersionNew)
 	c.Run.Figure(timeline.Took("upgrade in place", time.Since(began)))
