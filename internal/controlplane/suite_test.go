@@ -77,7 +77,7 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 func unmanagedReconciler() *Reconciler {
 	return &Reconciler{
 		Client: underTest.Client, Live: underTest.Live, Observer: underTest.Observer, Actor: underTest.Actor,
-		Keeper: underTest.Keeper, Clusters: underTest.Clusters, Recorder: underTest.Recorder,
+		Keeper: underTest.Keeper, Clusters: underTest.Clusters, Slots: underTest.Slots, Recorder: underTest.Recorder,
 	}
 }
 

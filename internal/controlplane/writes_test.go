@@ -110,10 +110,9 @@ func (w *world) requestsAtRest() []string {
 	all := &requests{}
 	c, l := &writer{Client: underTest.Client, requests: all}, &liveReader{Reader: underTest.Live, requests: all}
 	keeper := underTest.Keeper.(*upkeep.Upkeep)
-	r := &Reconciler{
-		Client: c, Live: l, Observer: underTest.Observer, Actor: underTest.Actor, Clusters: underTest.Clusters, Recorder: underTest.Recorder,
-		Keeper: &upkeep.Upkeep{Client: c, Live: l, Nodes: keeper.Nodes, Now: keeper.Now},
-	}
+	r := unmanagedReconciler()
+	r.Client, r.Live = c, l
+	r.Keeper = &upkeep.Upkeep{Client: c, Live: l, Nodes: keeper.Nodes, Now: keeper.Now}
 	for range 5 {
 		w.reconcileWith(r)
 	}
