@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/discovery"
@@ -13,6 +14,8 @@ import (
 	"github.com/drover-project/drover/internal/plugin/doctor"
 	"github.com/drover-project/drover/internal/plugin/readonly"
 )
+
+const webhookPatience = 30 * time.Second
 
 func doctorHelp() string {
 	return help(`Verify the installation of Drover in the management cluster. The command changes nothing: it reads,
@@ -69,5 +72,5 @@ func newDoctor(config *rest.Config, namespace string) (doctor.Doctor, error) {
 	if err != nil {
 		return doctor.Doctor{}, fmt.Errorf("failed to create a client of the management cluster: %w", err)
 	}
-	return doctor.Doctor{Client: writer, Server: server, Namespace: namespace, Plugin: buildinfo.Get().Version}, nil
+	return doctor.Doctor{Client: writer, Server: server, Namespace: namespace, Plugin: buildinfo.Get().Version, Patience: webhookPatience}, nil
 }

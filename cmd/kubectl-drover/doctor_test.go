@@ -59,7 +59,7 @@ func (w *fixture) doctor(t *testing.T) {
 		g.Eventually(func(g Gomega) {
 			d, err := newDoctor(rest.CopyConfig(config), clustertest.Namespace)
 			g.Expect(err).NotTo(HaveOccurred())
-			d.Plugin = "v1.0.3"
+			d.Plugin, d.Patience = "v1.0.3", 0
 			report, err := d.Examine(t.Context())
 			g.Expect(err).NotTo(HaveOccurred())
 			found := report.Checks[slices.IndexFunc(report.Checks, func(c check.Check) bool { return c.Name == name })]

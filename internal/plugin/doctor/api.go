@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
@@ -37,7 +38,10 @@ var resources = []schema.GroupResource{
 	{Group: controlplanev1.GroupVersion.Group, Resource: "rke2snapshots"},
 }
 
-const applyAll = "apply all manifests of the release"
+const (
+	applyAll      = "apply all manifests of the release"
+	probeInterval = time.Second
+)
 
 func (i *installation) definitions(ctx context.Context) []check.Finding {
 	var missing, foreign, unready []string
@@ -81,8 +85,27 @@ func (i *installation) webhooks(ctx context.Context) []check.Finding {
 			findings = append(findings, found(check.Blocked, applyAll, "no webhook of Drover validates %s", r.Resource)...)
 		}
 	}
-	findings = append(findings, i.probeAll(ctx)...)
+	findings = append(findings, i.awaitWebhooks(ctx)...)
 	return orElse(slices.Compact(findings), passed("both managers admit and convert objects"))
+}
+
+// awaitWebhooks repeats the dry runs while one fails. Just after an installation, a manager can be available before
+// cert-manager has told the API server which CA to trust.
+func (i *installation) awaitWebhooks(ctx context.Context) []check.Finding {
+	patience, cancel := context.WithTimeout(ctx, i.Patience)
+	defer cancel()
+	for {
+		findings := i.probeAll(ctx)
+		hasFailed := slices.ContainsFunc(findings, func(f check.Finding) bool { return f.Result == check.Blocked })
+		if !hasFailed || patience.Err() != nil {
+			return findings
+		}
+		select {
+		case <-patience.Done():
+			return findings
+		case <-time.After(probeInterval):
+		}
+	}
 }
 
 func (i *installation) probeAll(ctx context.Context) []check.Finding {

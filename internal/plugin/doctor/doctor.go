@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,6 +28,8 @@ type Doctor struct {
 	Namespace string
 	// Plugin is the version of the plugin.
 	Plugin string
+	// Patience is how long a dry run that fails is repeated.
+	Patience time.Duration
 }
 
 // installation is what several checks read.
