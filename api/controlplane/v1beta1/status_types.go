@@ -114,6 +114,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	CertificatesExpireAt metav1.Time `json:"certificatesExpireAt,omitempty,omitzero"`
 
+	// workerCertificates reports when the certificates of the workers expire. If not set, the cluster has no worker that
+	// Drover watches.
+	// +optional
+	WorkerCertificates *controlplanev1.WorkerCertificatesStatus `json:"workerCertificates,omitempty"`
+
 	// v1beta2 holds the fields of the v1beta2 status that have a different type in v1beta1.
 	// +optional
 	V1Beta2 *RKE2ControlPlaneV1Beta2Status `json:"v1beta2,omitempty"`

@@ -104,6 +104,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	CertificatesExpireAt metav1.Time `json:"certificatesExpireAt,omitempty,omitzero"`
 
+	// workerCertificates reports when the certificates of the workers expire. If not set, the cluster has no worker that
+	// Drover watches.
+	// +optional
+	WorkerCertificates *WorkerCertificatesStatus `json:"workerCertificates,omitempty"`
+
 	// observedGeneration is the generation of the spec that this status was computed from.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
