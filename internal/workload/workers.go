@@ -52,3 +52,25 @@ func (c *Cluster) EachWorker(ctx context.Context, visit func(*corev1.Node)) erro
 		}
 	}
 }
+
+// HostNetworkPods returns the running pods in the network of a Node's host, those of the system first. A port-forward to
+// such a pod reaches the ports of the host.
+func (c *Cluster) HostNetworkPods(ctx context.Context, node string) ([]client.ObjectKey, error) {
+	ctx, cancel := ForCalls(ctx, 1)
+	defer cancel()
+	list := &corev1.PodList{}
+	if err := c.client.List(ctx, list, client.MatchingFields{"spec.nodeName": node}); err != nil {
+		return nil, fmt.Errorf("failed to list the pods on Node %s: %w", node, err)
+	}
+	var system, others []client.ObjectKey
+	for i := range list.Items {
+		switch pod := &list.Items[i]; {
+		case !pod.Spec.HostNetwork, pod.Status.Phase != corev1.PodRunning, !pod.DeletionTimestamp.IsZero():
+		case pod.Namespace == SystemNamespace:
+			system = append(system, client.ObjectKeyFromObject(pod))
+		default:
+			others = append(others, client.ObjectKeyFromObject(pod))
+		}
+	}
+	return append(system, others...), nil
+}

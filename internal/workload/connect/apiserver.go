@@ -48,6 +48,11 @@ func (c *Connector) APIServerExpiry(ctx context.Context, s *scope.Scope, node st
 // certificate may have expired. No data are sent, so the name in the certificate
 // does not matter.
 func servingExpiry(ctx context.Context, conn net.Conn, ca []byte) (time.Time, error) {
+	return checkedExpiry(ctx, conn, ca, func(*x509.Certificate) error { return nil })
+}
+
+// checkedExpiry is servingExpiry with a further check of the certificate.
+func checkedExpiry(ctx context.Context, conn net.Conn, ca []byte, check func(*x509.Certificate) error) (time.Time, error) {
 	roots, err := secrets.Pool(ca)
 	if err != nil {
 		return time.Time{}, err
@@ -69,8 +74,10 @@ func servingExpiry(ctx context.Context, conn net.Conn, ca []byte) (time.Time, er
 				at = leaf.NotAfter
 			}
 			expiry = leaf.NotAfter
-			_, err := leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: others, CurrentTime: at})
-			return err
+			if _, err := leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: others, CurrentTime: at}); err != nil {
+				return err
+			}
+			return check(leaf)
 		},
 	})
 	if err := client.HandshakeContext(ctx); err != nil {
