@@ -73,7 +73,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		return err
 	}
 	queue := o.queue(mgr.GetCache(), &observing)
-	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, CAs: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
+	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Workers: connector, CAs: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	keeper.Kubeconfigs = connector.Kubeconfigs
 	changer := &restart.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
 	observing.Workers = &rotation.Workers{Changer: changer, Connector: connector, Recorder: recorder}

@@ -42,6 +42,8 @@ type Upkeep struct {
 	// Servers provides information from the servers. Nil disables the corresponding
 	// step.
 	Servers Servers
+	// Workers provides information from the workers. Nil disables the corresponding step.
+	Workers Workers
 	// CrossNamespaceReferences allows specs to reference Secrets in other
 	// namespaces.
 	CrossNamespaceReferences bool
@@ -63,6 +65,8 @@ type Upkeep struct {
 	addressReads schedule
 	// lockOutTries schedules the attempts with the kubeconfig of an unreachable cluster, by Cluster.
 	lockOutTries schedule
+	// workerReads schedules the reads of workers' certificates.
+	workerReads workerReads
 }
 
 // Problem is a step that failed.
@@ -112,6 +116,7 @@ func steps() []step {
 		{does: "record when the servers' certificates expire", run: (*Upkeep).certificates},
 		{does: "delete the passwords of Nodes that no longer exist", run: (*Upkeep).passwords},
 		{does: "update the settings of etcd snapshots", run: (*Upkeep).snapshots},
+		{does: "record when the workers' certificates expire", run: (*Upkeep).workerCertificates},
 	}
 }
 

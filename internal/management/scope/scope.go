@@ -132,6 +132,17 @@ func Machines(ctx context.Context, r client.Reader, cp *controlplanev1.RKE2Contr
 	return owned, all.Difference(owned), nil
 }
 
+// AllMachines lists the Machines of the Cluster, including the workers. Do not change the result: a cache does not copy
+// the Machines.
+func (s *Scope) AllMachines(ctx context.Context, r client.Reader) ([]clusterv1.Machine, error) {
+	list := &clusterv1.MachineList{}
+	err := r.List(ctx, list, client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, fmt.Errorf("failed to list the Machines of Cluster %s: %w", s.ClusterKey(), err)
+	}
+	return list.Items, nil
+}
+
 func (s *Scope) loadConfig(ctx context.Context, c client.Reader, m *clusterv1.Machine) error {
 	ref := m.Spec.Bootstrap.ConfigRef
 	if ref.Kind != "RKE2Config" || ref.APIGroup != bootstrapv1.GroupVersion.Group {
