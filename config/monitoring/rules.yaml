@@ -117,9 +117,23 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: A certificate of a server of control plane {{ $labels.namespace }}/{{ $labels.name }} expires in less than 7 days, or has expired.
-        description: The certificate of an API server has had less than 7 days left for 3 hours.
+        # As a label, the name of the worker would restart the alert after each renewed worker.
+        summary: >-
+          A certificate of a server or worker of control plane {{ $labels.namespace }}/{{ $labels.name }} expires in less than 7 days, or has expired.
+          {{- with printf "bottomk(1, drover_worker_certificates_expiry_timestamp_seconds{namespace=%q, name=%q}) - time() < 7 * 86400" $labels.namespace $labels.name | query }}
+          The first affected worker is Machine {{ . | first | label "machine" }}.{{ end }}
+        description: The certificate of an API server or of a worker has had less than 7 days left for 3 hours.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#certificates-on-servers-expire-soon
+    # Each new worker is unknown until its first read.
+    - alert: DroverWorkerCertificatesUnknown
+      expr: max by (namespace, name) (last_over_time(drover_worker_certificates_unknown[10m])) > 0
+      for: 6h
+      labels:
+        severity: warning
+      annotations:
+        summary: Drover can't read when the certificates of some workers of control plane {{ $labels.namespace }}/{{ $labels.name }} expire.
+        description: The expiry of at least one worker's certificates has been unknown for 6 hours.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#the-expiry-of-a-worker-is-unknown
   - name: drover-etcd
     rules:
     # The time is longer than an election. The last value counts only while there is no current value.

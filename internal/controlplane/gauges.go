@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/verdict"
@@ -57,8 +58,10 @@ type state struct {
 	waits, needsOperator []string
 	verdict              verdict.Verdict
 	servers              servers
-	// certificatesExpire is zero if the time is unknown.
+	// certificatesExpire is the first expiry among the servers, zero if the time is unknown.
 	certificatesExpire time.Time
+	// workers is nil without workers. The value is replaced, and never changed.
+	workers *controlplanev1.WorkerCertificatesStatus
 	// overridden is the value of overrideGauge.
 	overridden int64
 	// health is nil if the control plane has no etcd members, or is paused.
@@ -125,7 +128,7 @@ func (*gauges) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		waitGauge, operatorGauge, verdictGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
 		pausedGauge, slotGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge, overrideGauge,
-		sizeGauge, inUseGauge, quotaGauge,
+		sizeGauge, inUseGauge, quotaGauge, workerCertificatesGauge, unknownWorkersGauge,
 	} {
 		to <- d
 	}
@@ -147,9 +150,7 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	for _, step := range s.upkeep {
 		set(upkeepGauge, 1, step)
 	}
-	if !s.certificatesExpire.IsZero() {
-		set(certificatesGauge, float64(s.certificatesExpire.Unix()))
-	}
+	s.collectCertificates(set)
 	if s.decided || s.paused {
 		set(pausedGauge, number(s.paused))
 		set(slotGauge, number(s.hasSlot))

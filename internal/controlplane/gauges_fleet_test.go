@@ -72,6 +72,8 @@ func TestSeriesOfAFleet(t *testing.T) {
 		}},
 		Machines: map[string]*clusterv1.Machine{"a": expiring(now.Add(time.Hour)), "b": expiring(now), "unknown": {}},
 	}, true)
+	i.showWorkers(client.ObjectKey{Namespace: "shop", Name: "paused"},
+		&controlplanev1.WorkerCertificatesStatus{ExpireAt: metav1.NewTime(now.Add(time.Minute)), Machine: "worker-a", Unknown: 1})
 	i.count(model.CreateMachine{}, model.Observation{}, errors.New("no connection"))
 	i.count(model.CreateMachine{}, model.Observation{}, nil)
 	for n, value := range []float64{float64(now.Unix()), 0} {

@@ -20,8 +20,8 @@ var (
 	desiredGauge      = describe("drover_servers_desired", "Desired number of servers.")
 	outdatedGauge     = describe("drover_servers_outdated", "Number of servers that are not up-to-date.")
 	certificatesGauge = describe("drover_certificates_expiry_timestamp_seconds",
-		"Unix time at which the first certificate of a server's API server expires. Not exposed while the time is "+
-			"unknown.")
+		"Unix time at which the first certificate of a server's API server or of a worker expires. Not exposed while "+
+			"no time is known.")
 	overrideGauge = describe("drover_pdb_override_timestamp_seconds", "Unix time of the last drain in status.pdbOverrides, 0 for none.")
 )
 

@@ -21,6 +21,7 @@ import (
 
 	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 )
@@ -39,6 +40,9 @@ func (r *Reconciler) machineEvents() handler.Funcs {
 		},
 		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) {
 			before, after := e.ObjectOld.(*clusterv1.Machine), e.ObjectNew.(*clusterv1.Machine)
+			if changesWorkerCertificates(before, after) {
+				r.enqueueClusterAfter(ctx, after, max(r.EventDelay, r.DetailInterval), q)
+			}
 			switch {
 			case observe.IsUnreachableWorker(before) != observe.IsUnreachableWorker(after):
 				enqueue(q, r.ofLabel(ctx, after))
@@ -63,8 +67,11 @@ func (r *Reconciler) machineEventsForUpkeep() handler.Funcs {
 				enqueue(q, ownersOf(e.Object))
 			}
 		},
-		UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) {
+		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) {
 			before, after := e.ObjectOld.(*clusterv1.Machine), e.ObjectNew.(*clusterv1.Machine)
+			if upkeep.MayNeedWorkerRead(before, after) {
+				r.enqueueClusterAfter(ctx, after, max(upkeepDelay, r.DetailInterval), q)
+			}
 			if specOrMetadataChanged(before, after) || before.Status.NodeRef != after.Status.NodeRef {
 				enqueue(q, ownersOf(before, after))
 			}

@@ -135,6 +135,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	isPaused, _, err := paused.EnsurePausedCondition(ctx, r.Client, s.Cluster, cp)
 	measured.showObjects(s, isPaused)
+	measured.showWorkers(req.NamespacedName, r.workerCertificates(ctx, s))
 	if isPaused {
 		r.Slots.Pause(s)
 	}
@@ -270,6 +271,7 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		ReplacementReasons: map[string][]string{},
 		Held:               plan.RolloutHeld(run.observation),
 		LastContact:        r.lastContact(ctx, run),
+		WorkerCertificates: r.workerCertificates(ctx, run.scope),
 	}
 	for _, m := range run.observation.Machines {
 		in.ReplacementReasons[m.Name] = plan.ReplacementReasons(run.observation, m)

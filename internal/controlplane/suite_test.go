@@ -64,7 +64,7 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 		Live:     mgr.GetAPIReader(),
 		Observer: seen,
 		Actor:    seen,
-		Keeper:   &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: unreachable{}, Now: time.Now},
+		Keeper:   &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: unreachable{}, Workers: workerKubelets, Now: time.Now},
 		Clusters: unreachable{},
 		Slots:    queue,
 		Recorder: recorder,

@@ -111,7 +111,7 @@ func TestEveryAlertHasAPage(t *testing.T) {
 func (p prometheus) hasSeriesOfCases(t *testing.T) {
 	g := NewWithT(t)
 	masked := func(labels map[string]string) map[string]string {
-		for _, name := range []string{"namespace", "name", "pod", "instance"} {
+		for _, name := range []string{"namespace", "name", "machine", "pod", "instance"} {
 			if _, has := labels[name]; has {
 				labels[name] = "any"
 			}

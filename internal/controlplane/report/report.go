@@ -50,6 +50,8 @@ type Input struct {
 	// UpkeepFailures are the steps of the upkeep that fail repeatedly, one sentence
 	// each. Unknown until the first upkeep after a start.
 	UpkeepFailures model.Fact[[]string]
+	// WorkerCertificates are the dates that the upkeep has recorded, nil without workers.
+	WorkerCertificates *controlplanev1.WorkerCertificatesStatus
 }
 
 // Report is the computed output.
@@ -90,6 +92,7 @@ func Make(in Input) Report {
 	status.LastRemediation = r.lastRemediation()
 	status.Etcd = r.etcdStatus()
 	status.CertificatesExpireAt = r.certificatesExpireAt()
+	status.WorkerCertificates = in.WorkerCertificates.DeepCopy()
 	status.Rollout = r.rollout()
 	others := r.conditions()
 	r.verdict = r.judge(others)

@@ -306,6 +306,8 @@ tests:
     values: 691200x190
   - series: drover_certificates_expiry_timestamp_seconds{namespace="shop", name="renewed", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 518400x60 31536000x130
+  - series: drover_worker_certificates_expiry_timestamp_seconds{namespace="shop", name="prod", machine="worker-a", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 31536000x190
   alert_rule_test:
   - {eval_time: 179m, alertname: DroverCertificatesExpire, exp_alerts: []}
   - eval_time: 3h
@@ -313,9 +315,46 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
-        summary: A certificate of a server of control plane shop/prod expires in less than 7 days, or has expired.
-        description: The certificate of an API server has had less than 7 days left for 3 hours.
+        summary: A certificate of a server or worker of control plane shop/prod expires in less than 7 days, or has expired.
+        description: The certificate of an API server or of a worker has had less than 7 days left for 3 hours.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#certificates-on-servers-expire-soon
+
+- name: the certificates of two workers expire in 5 days, and one worker is renewed
+  interval: 1m
+  input_series:
+  - series: drover_certificates_expiry_timestamp_seconds{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 432000x190
+  - series: drover_worker_certificates_expiry_timestamp_seconds{namespace="shop", name="prod", machine="worker-b", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 432000x100 stale
+  - series: drover_worker_certificates_expiry_timestamp_seconds{namespace="shop", name="prod", machine="worker-a", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: _x101 432000x90
+  alert_rule_test:
+  - eval_time: 3h
+    alertname: DroverCertificatesExpire
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: A certificate of a server or worker of control plane shop/prod expires in less than 7 days, or has expired. The first affected worker is Machine worker-a.
+        description: The certificate of an API server or of a worker has had less than 7 days left for 3 hours.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#certificates-on-servers-expire-soon
+
+- name: one worker is never read, and a new worker is read after some minutes
+  interval: 1m
+  input_series:
+  - series: drover_worker_certificates_unknown{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x370
+  - series: drover_worker_certificates_unknown{namespace="shop", name="growing", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 0x365
+  alert_rule_test:
+  - {eval_time: 359m, alertname: DroverWorkerCertificatesUnknown, exp_alerts: []}
+  - eval_time: 6h
+    alertname: DroverWorkerCertificatesUnknown
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: Drover can't read when the certificates of some workers of control plane shop/prod expire.
+        description: The expiry of at least one worker's certificates has been unknown for 6 hours.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#the-expiry-of-a-worker-is-unknown
 
 - name: quorum is lost, and returns under another leader
   interval: 1m

@@ -1,0 +1,38 @@
+package controlplane
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// Metrics with the certificates of the workers of each control plane.
+var (
+	workerCertificatesGauge = describe("drover_worker_certificates_expiry_timestamp_seconds",
+		"Unix time at which the first certificate of a worker expires. The label names its Machine. Not exposed while no "+
+			"time is known.", "machine")
+	unknownWorkersGauge = describe("drover_worker_certificates_unknown",
+		"Number of workers for which the expiry of the certificates is unknown. Not exposed without workers.")
+)
+
+// showWorkers updates the gauges of workers, also for a paused control plane. workers is nil for none.
+func (i *instruments) showWorkers(key client.ObjectKey, workers *controlplanev1.WorkerCertificatesStatus) {
+	i.gauges.update(key, func(shown *state) { shown.workers = workers })
+}
+
+func (s state) collectCertificates(set func(d *prometheus.Desc, value float64, labels ...string)) {
+	first := s.certificatesExpire
+	if w := s.workers; w != nil {
+		set(unknownWorkersGauge, float64(w.Unknown))
+		if at := w.ExpireAt.Time; !at.IsZero() {
+			set(workerCertificatesGauge, float64(at.Unix()), w.Machine)
+			if first.IsZero() || at.Before(first) {
+				first = at
+			}
+		}
+	}
+	if !first.IsZero() {
+		set(certificatesGauge, float64(first.Unix()))
+	}
+}
