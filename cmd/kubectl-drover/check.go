@@ -73,8 +73,8 @@ result is unknown. A client that calls less often than that can be missed. After
 client, the finding stays until the next restart.
 
 Limits:
-- The plugin does not see the free space of disks, the certificates of workers, and snapshots
-  outside of the bucket.
+- The plugin does not see the free space of disks, the certificates of Windows Nodes and of Nodes
+  without a Machine, and snapshots outside of the bucket.
 - Settings come from the current specs, and from what RKE2 has reported at its last start. Files
   that were edited since, and patches of a ClusterClass for the new version, are not seen.
 - A later patch release than this plugin knows counts as its minor version.

@@ -71,9 +71,17 @@ func newChecked(t *testing.T) *checked {
 		w.create(o)
 	}
 	w.worker.Status.NodeRef.Name = "w0"
+	w.worker.Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: oldVersion}
 	w.status(w.worker)
+	w.workerExpires(time.Now().AddDate(1, 0, 0))
 	w.kubelet("w0", oldVersion)
 	return w
+}
+
+func (w *checked) workerExpires(at time.Time) {
+	w.edit(w.worker, func() {
+		metav1.SetMetaDataAnnotation(&w.worker.ObjectMeta, controlplanev1.WorkerCertificatesExpiryAnnotation, at.Format(time.RFC3339))
+	})
 }
 
 // edit changes the latest version of an object.

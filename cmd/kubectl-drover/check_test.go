@@ -61,6 +61,7 @@ func TestCheckRefusesBadInput(t *testing.T) {
 func TestCheck(t *testing.T) {
 	w := newChecked(t)
 	t.Run("passes", w.passes)
+	t.Run("certificates of workers", w.workerCertificates)
 	t.Run("version and skew", w.versions)
 	t.Run("health check and pause", w.rolloutWaits)
 	t.Run("gates", w.gates)
@@ -201,7 +202,7 @@ func (w *checked) budgets(t *testing.T) {
 	g.Expect(w.check(t, newVersion).of(check.Budgets)).To(MatchRegexp("^warning: namespace default, pod on-worker on Node w0: .* not changed in place$"))
 	g.Expect(w.check(t, nextMinor).of(check.Budgets)).To(Equal(both))
 
-	w.edit(w.worker, func() { w.worker.Annotations = map[string]string{clusterv1.ExcludeNodeDrainingAnnotation: ""} })
+	w.edit(w.worker, func() { w.worker.Annotations[clusterv1.ExcludeNodeDrainingAnnotation] = "" })
 	w.edit(w.servers[0], func() { w.servers[0].Spec.Deletion.NodeDrainTimeoutSeconds = ptr.To[int32](120) })
 	g.Expect(w.check(t, nextMinor).of(check.Budgets)).To(MatchRegexp("^warning: namespace default, pod on-server on Node n0: .* after 2m0s without the eviction$"))
 	w.edit(w.cp, func() { w.cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceNever })
@@ -295,4 +296,14 @@ func (w *checked) backupAndEtcd(t *testing.T) {
 	g.Expect(a.of(check.Snapshot)).To(HavePrefix("passed: the newest snapshot is 2h"))
 	g.Expect(a.of(check.Certificates)).To(HavePrefix("blocked: the CA in Secret c-cca expired on"))
 	g.Expect(a.of(check.EtcdAlarms)).To(MatchRegexp("^blocked: etcd member .* has the alarm NOSPACE$"))
+}
+
+func (w *checked) workerCertificates(t *testing.T) {
+	g := NewWithT(t)
+	defer w.workerExpires(time.Now().AddDate(1, 0, 0))
+	w.edit(w.worker, func() { delete(w.worker.Annotations, controlplanev1.WorkerCertificatesExpiryAnnotation) })
+	g.Expect(w.check(t, newVersion).of(check.Certificates)).To(HavePrefix("unknown: the expiry of the certificate of worker w0 is unknown"))
+	at := time.Now().UTC().AddDate(0, 0, 5)
+	w.workerExpires(at)
+	g.Expect(w.check(t, newVersion).of(check.Certificates)).To(Equal("warning: the certificate of worker w0 expires on " + at.Format(time.DateOnly)))
 }

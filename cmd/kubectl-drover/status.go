@@ -41,7 +41,8 @@ A cluster with one of these warnings needs you in every state except "deleting":
 - The condition SnapshotRecent is not true: a snapshot is overdue, the schedule is invalid, or the
   bucket can't be listed.
 - A certificate expires in less than 30 days. With spec.rollout.before.certificatesExpiryDays, the
-  limit is half of these days, and at most 30.
+  limit is half of these days, and at most 30. For workers, that limit also needs
+  spec.rollout.inPlace.mode, because Drover otherwise does not renew their certificates.
 - The condition UpkeepSucceeded is false.
 - The Cluster or the control plane has a label or an annotation that is mistyped, in the wrong
   place, or has an invalid value (docs/reference/annotations.md).

@@ -24,10 +24,7 @@ func (u *upgrade) certificates() []Finding {
 	var found []Finding
 	var first time.Time
 	for _, e := range u.Expiries {
-		at, advice := e.At.Value, "renew the certificates first ("+model.Manual+"operate/certificates.md)"
-		if e.CA {
-			advice = "replace the CA first: neither Drover nor RKE2 renews a CA"
-		}
+		at, advice := e.At.Value, e.advice(now)
 		if first.IsZero() || at.Before(first) {
 			first = at
 		}
@@ -39,13 +36,34 @@ func (u *upgrade) certificates() []Finding {
 		case at.Before(begin.Add(rolloutTime)):
 			found = append(found, finding(Blocked, "%s expires in %s, possibly %s", e.Subject, explain.Age(at.Sub(now)), needed).advise("%s", advice))
 		case at.Before(begin.Add(certificateNotice)):
-			if !e.CA {
+			if !e.CA && !e.Worker {
 				advice = "upgrade before that date, which renews the certificate, or " + advice
 			}
 			found = append(found, finding(Warning, "%s expires on %s", e.Subject, date(at)).advise("%s", advice))
 		}
 	}
-	return orPassed(found, "the first certificate of a server or a CA expires on %s", date(first))
+	return orPassed(found, "the first certificate of a server, a worker or a CA expires on %s", date(first))
+}
+
+// advice returns the remedy for a certificate that expires too early.
+func (e Expiry) advice(now time.Time) string {
+	const (
+		page    = model.Manual + "operate/certificates.md"
+		workers = " (" + page + "#certificates-on-workers-expire-soon)"
+		rotate  = "rotate the certificates with kubectl drover rotate"
+	)
+	switch {
+	case e.CA:
+		return "replace the CA first: neither Drover nor RKE2 renews a CA"
+	case !e.Worker:
+		return "renew the certificates first (" + page + ")"
+	case !e.At.Value.After(now):
+		return "restart rke2-agent on the host, or delete the Machine" + workers
+	case e.RenewalLacks != "":
+		return "set " + e.RenewalLacks + ", so that Drover restarts the worker in time, or " + rotate + workers
+	default:
+		return "let Drover restart the worker when the renewal is due and a maintenance window allows it, or " + rotate + workers
+	}
 }
 
 func date(t time.Time) string { return t.UTC().Format(time.DateOnly) }

@@ -256,3 +256,17 @@ func TestTheGuideShowsWhatIsPrinted(t *testing.T) {
 		g.Expect(os.ReadFile("../../../docs/reference/commands.md")).To(ContainSubstring("| `" + name + "` |"))
 	}
 }
+
+func TestAdviceForCertificatesOfWorkers(t *testing.T) {
+	for want, e := range map[string]Expiry{
+		"set spec.rollout.inPlace.mode, so that": {At: known(now.Add(5 * day)), RenewalLacks: "spec.rollout.inPlace.mode"},
+		"let Drover restart the worker":          {At: known(now.Add(5 * day))},
+		"restart rke2-agent on the host":         {At: known(now.Add(-day))},
+	} {
+		e.Worker = true
+		u := &upgrade{Facts: Facts{Observation: model.Observation{Now: now}, Expiries: []Expiry{e}}}
+		if got := u.certificates()[0].Advice; !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

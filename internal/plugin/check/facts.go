@@ -140,7 +140,11 @@ type Expiry struct {
 	Subject string
 	// CA is true for a CA, which nothing renews.
 	CA bool
-	At model.Fact[time.Time]
+	// Worker is true for a worker, which the upgrade of the servers does not renew.
+	Worker bool
+	// RenewalLacks names the fields without which Drover does not renew the certificates of a worker, empty for none.
+	RenewalLacks string
+	At           model.Fact[time.Time]
 }
 
 // Plan is the end of the forecast for the upgrade.

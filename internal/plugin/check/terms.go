@@ -19,8 +19,8 @@ var checkMeanings = map[Name]string{
 	EtcdAlarms:  "Blocked if a member has an alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm).",
 	EtcdSpace:   "Blocked if the data fill 95% of the quota, or the file fills all of it. Warns if the file fills 80%.",
 	Snapshot:    "Warns without a bucket. Warns without a snapshot within --max-snapshot-age, unless snapshotBefore applies.",
-	Certificates: "Blocked if a certificate of a server or a CA expires within a day from now, or from the next maintenance window. " +
-		"Warns within 30 days.",
+	Certificates: "Blocked if a certificate of a server, a worker or a CA expires within a day from now, or from the next maintenance window. " +
+		"Warns within 30 days. Unknown while the manager has not read the certificate of a server or a worker.",
 	Rollout: "Blocked if a server is unhealthy, a health check fails, a canary has stopped the cluster, the cluster needs you, or the plan stops, as for a hold. " +
 		"Warns if a rollout already waits for a window or a rollout slot, about mistyped or misplaced annotations, and with waves about a missing order.",
 }

@@ -83,6 +83,9 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	if at := c.CertificatesExpireAt; !at.IsZero() {
 		all[colCert] = age(now, at) + mark(c.CertificatesExpireSoon, "!")
 	}
+	if c.hasUnknownCertificates() {
+		all[colCert] = strings.TrimSuffix(all[colCert], "-") + "?"
+	}
 	out := map[string]string{}
 	for _, column := range t.columns() {
 		out[column] = cmp.Or(explain.Printable(all[column]), "-")

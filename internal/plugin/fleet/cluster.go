@@ -64,9 +64,11 @@ type Cluster struct {
 	// NewestSnapshotAt is when the newest snapshot in the bucket was taken, zero for none.
 	NewestSnapshotAt time.Time `json:"newestSnapshotAt,omitzero"`
 	SnapshotOverdue  bool      `json:"snapshotOverdue,omitzero"`
-	// CertificatesExpireAt is when the first certificate of a server expires, zero if unknown.
+	// CertificatesExpireAt is when the first certificate of a server or a worker expires, zero if no time is known.
 	CertificatesExpireAt   time.Time `json:"certificatesExpireAt,omitzero"`
 	CertificatesExpireSoon bool      `json:"certificatesExpireSoon,omitzero"`
+	// WorkerCertificates is the part of the workers, nil if the manager reports no worker.
+	WorkerCertificates *controlplanev1.WorkerCertificatesStatus `json:"workerCertificates,omitzero"`
 
 	// Object is the control plane as read. Do not change the object.
 	Object *controlplanev1.RKE2ControlPlane `json:"-"`
@@ -112,7 +114,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 		Replicas: Replicas{
 			Desired: cp.Spec.ReplicasOrDefault(), Current: ptr.Deref(s.Replicas, 0), Ready: ptr.Deref(s.ReadyReplicas, 0),
 		},
-		CertificatesExpireAt: s.CertificatesExpireAt.UTC(),
+		CertificatesExpireAt: firstExpiry(s), WorkerCertificates: s.WorkerCertificates,
 	}
 	if s.ObservedGeneration >= cp.Generation {
 		c.Replicas.UpToDate = s.UpToDateReplicas
@@ -155,6 +157,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 		c.warnAboutSettings(owner)
 		c.noteBackup()
 		c.noteWorkers(owner)
+		c.noteUnknownCertificates()
 	}
 	return c
 }

@@ -234,7 +234,7 @@ func TestRunbooks(t *testing.T) {
 }
 
 func TestTheRunbooksOfWarningsExist(t *testing.T) {
-	for _, url := range []string{runbookCertificates, runbookUpkeep} {
+	for _, url := range []string{runbookCertificates, runbookWorkerCertificates, runbookUpkeep} {
 		pages.ExpectTarget(t, "../../../docs/"+strings.TrimPrefix(url, model.Manual))
 	}
 }

@@ -25,31 +25,15 @@ const (
 
 // The runbooks of problems for which Drover never waits.
 const (
-	runbookCertificates = model.Manual + "operate/certificates.md#certificates-on-servers-expire-soon"
-	runbookUpkeep       = model.Manual + "operate/monitoring.md#upkeep-fails"
-	runbookKeys         = model.Manual + "reference/annotations.md"
+	runbookCertificates       = model.Manual + "operate/certificates.md#certificates-on-servers-expire-soon"
+	runbookWorkerCertificates = model.Manual + "operate/certificates.md#certificates-on-workers-expire-soon"
+	runbookUpkeep             = model.Manual + "operate/monitoring.md#upkeep-fails"
+	runbookKeys               = model.Manual + "reference/annotations.md"
 )
-
-// certificateNotice returns how long before the expiry of a certificate an operator is needed. If Drover
-// replaces the servers by itself, the rollout gets half of the time.
-func certificateNotice(cp *controlplanev1.RKE2ControlPlane) time.Duration {
-	const days = 30
-	if before := cp.Spec.Rollout.Before.CertificatesExpiryDays; before != nil {
-		return time.Duration(min(*before, 2*days)) * day / 2
-	}
-	return days * day
-}
 
 // warn adds the problems that do not stop the control plane today.
 func (c *Cluster) warn(now time.Time) {
-	if at := c.CertificatesExpireAt; !at.IsZero() && at.Sub(now) < certificateNotice(c.Object) {
-		verb := "expire"
-		if at.Before(now) {
-			verb = "expired"
-		}
-		c.CertificatesExpireSoon = true
-		c.addWarning(runbookCertificates, "certificates "+verb+" on "+at.Format(time.DateOnly))
-	}
+	c.warnAboutCertificates(now)
 	switch recent := conditions.Get(c.Object, controlplanev1.SnapshotRecentCondition); {
 	case recent == nil, conditions.IsTrue(c.Object, recent.Type):
 	case recent.Reason == controlplanev1.SnapshotOverdueReason:

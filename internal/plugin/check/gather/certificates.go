@@ -14,9 +14,10 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/plugin/fleet"
 )
 
-// expiries returns the dates that the manager has recorded for the servers, and those of the CAs.
+// expiries returns the dates that the manager has recorded for servers and workers, and those of the CAs.
 func (r *reader) expiries(ctx context.Context) []check.Expiry {
 	var out []check.Expiry
 	for _, name := range r.scope.Names() {
@@ -34,10 +35,37 @@ func (r *reader) expiries(ctx context.Context) []check.Expiry {
 		}
 		out = append(out, expiry)
 	}
+	out = append(out, r.workerExpiries(ctx)...)
 	withoutEtcd := r.observation.ControlPlane.Datastore != model.Embedded
 	for _, purpose := range secrets.Purposes(withoutEtcd) {
 		name := secrets.CAName(r.Key.Name, purpose)
 		out = append(out, check.Expiry{Subject: "the CA in Secret " + name, CA: true, At: fact(r.caExpiry(ctx, name))})
+	}
+	return out
+}
+
+// workerExpiries returns the first date of a worker, and one entry for all workers without a date.
+func (r *reader) workerExpiries(ctx context.Context) []check.Expiry {
+	machines, err := r.scope.AllMachines(ctx, r.Client)
+	if err != nil {
+		return []check.Expiry{{Subject: "the certificates of the workers", Worker: true, At: fact(time.Time{}, err)}}
+	}
+	workers := desired.WorkerCertificates(machines)
+	if workers == nil {
+		return nil
+	}
+	var out []check.Expiry
+	if workers.Machine != "" {
+		out = append(out, check.Expiry{
+			Subject: "the certificate of worker " + workers.Machine, At: fact(workers.ExpireAt.Time, nil),
+			Worker: true, RenewalLacks: fleet.MissingForWorkerRenewal(r.stored),
+		})
+	}
+	if workers.Unknown > 0 {
+		out = append(out, check.Expiry{
+			Subject: "the certificate of " + fleet.UnknownWorkers(workers), Worker: true,
+			At: fact(time.Time{}, errors.New("the manager has not recorded a date")),
+		})
 	}
 	return out
 }

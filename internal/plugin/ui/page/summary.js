@@ -77,8 +77,11 @@ export function snapshot(c) {
 
 /** @param {Cluster} c */
 export function certificates(c) {
-  if (!c.certificatesExpireAt) return none();
-  return el("span", c.certificatesExpireSoon ? "mark warn" : "", expiry(c.certificatesExpireAt));
+  const unknown = c.workerCertificates?.unknown;
+  const parts = [c.certificatesExpireAt && expiry(c.certificatesExpireAt), unknown && `${unknown} unknown`];
+  const known = parts.filter(Boolean);
+  if (known.length === 0) return none();
+  return el("span", c.certificatesExpireSoon || unknown ? "mark warn" : "", known.join(", "));
 }
 
 function none() {

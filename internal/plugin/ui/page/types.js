@@ -24,6 +24,7 @@
  * @property {boolean} [snapshotOverdue]
  * @property {string} [certificatesExpireAt]
  * @property {boolean} [certificatesExpireSoon]
+ * @property {{ expireAt?: string, machine?: string, unknown?: number }} [workerCertificates]
  */
 
 /** @typedef {{ name: string, machine?: string, role: string, problem?: string }} Member */
