@@ -223,6 +223,11 @@ func (in *RKE2ControlPlaneStatus) DeepCopyInto(out *RKE2ControlPlaneStatus) {
 		(*in).DeepCopyInto(*out)
 	}
 	in.CertificatesExpireAt.DeepCopyInto(&out.CertificatesExpireAt)
+	if in.WorkerCertificates != nil {
+		in, out := &in.WorkerCertificates, &out.WorkerCertificates
+		*out = new(controlplanev1beta2.WorkerCertificatesStatus)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.V1Beta2 != nil {
 		in, out := &in.V1Beta2, &out.V1Beta2
 		*out = new(RKE2ControlPlaneV1Beta2Status)

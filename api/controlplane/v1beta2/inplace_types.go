@@ -24,11 +24,19 @@ type InPlaceSpec struct {
 	Mode InPlaceMode `json:"mode,omitempty"`
 
 	// healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
-	// reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. Defaults to 600.
+	// reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. After a reboot, the time
+	// begins when the host has booted. Defaults to 600.
 	// +optional
 	// +kubebuilder:validation:Minimum=30
 	// +kubebuilder:validation:Maximum=7200
 	HealthTimeoutSeconds *int32 `json:"healthTimeoutSeconds,omitempty"`
+
+	// restoreOnFailure confirms that the host of a single server may roll back a change that it can't revert, such as a
+	// new minor version. If RKE2 is not healthy within healthTimeoutSeconds, the host restores its previous files and
+	// the snapshot from just before the restart. All writes since that snapshot are lost. The field has no effect with
+	// several servers or with an external datastore.
+	// +optional
+	RestoreOnFailure bool `json:"restoreOnFailure,omitempty"`
 
 	// extraPaths are further paths at which files change in place, on servers and on workers. List a path only if a
 	// changed file takes effect by itself or with a restart of RKE2, because no command runs again. A path is absolute

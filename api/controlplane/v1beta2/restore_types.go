@@ -55,7 +55,8 @@ type RKE2RestoreSpec struct {
 // +kubebuilder:validation:MaxProperties=1
 type RestoreSource struct {
 	// file is the name of an etcd snapshot in the bucket and folder of the control plane
-	// (spec.serverConfig.etcd.backupConfig.s3).
+	// (spec.serverConfig.etcd.backupConfig.s3). Without a bucket, file is a snapshot on the host of the only server, and
+	// is restored on that host.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	File string `json:"file,omitempty"`
@@ -100,6 +101,10 @@ type RestoredSnapshot struct {
 	// version is the newest RKE2 release of the servers in the snapshot.
 	// +optional
 	Version string `json:"version,omitempty"`
+
+	// onHost is true if the snapshot is on the host of the only server, and is restored there.
+	// +optional
+	OnHost bool `json:"onHost,omitempty"`
 
 	// copy is set only for the source newestMember. The value is the file in the bucket with the data of the member. Drover
 	// never deletes the file, and another restore can use it as source.file.
@@ -162,7 +167,8 @@ const (
 	// Deleting the RKE2Restore cancels the restore and frees the name; the Secret NAME-restore stays until the Cluster
 	// is deleted.
 	RestorePendingReason = "Pending"
-	// RestoreRefusedReason means that the restore will never start, or a dry run has found a problem. The
+	// RestoreRefusedReason means that the restore will never start, that a host has gone back to its data from before
+	// the restore, or that a dry run has found a problem. The
 	// message contains the cause. The reason is final, and deleting the RKE2Restore changes nothing.
 	RestoreRefusedReason = "Refused"
 	// RestoreSupersededReason means that another restore has replaced this one after its start. The restore never runs
@@ -177,7 +183,7 @@ const (
 
 // RKE2Restore restores an etcd backup of a cluster into new machines: Drover verifies the data, deletes all servers, and
 // creates new servers with the data. Workers keep running. As long as a restore is not completed, Drover makes no other
-// changes to the servers.
+// changes to the servers. A single server without a bucket is not deleted: its host restores a snapshot from its own disk.
 //
 // A restore happens once for each name. To restore again, create an RKE2Restore with another name.
 //

@@ -37,10 +37,16 @@ type RolloutSpec struct {
 	// +optional
 	After metav1.Time `json:"after,omitempty,omitzero"`
 
+	// rebootAfter is a time, for example "2026-03-09T09:00:00Z". Once the time has passed, Drover reboots each host that
+	// has booted before that time: one after the other, servers first and then workers, each after a drain. No Machine
+	// is replaced for a reboot, whatever inPlace.mode is. Machines that were created after the time do not reboot.
+	// +optional
+	RebootAfter metav1.Time `json:"rebootAfter,omitempty,omitzero"`
+
 	// snapshotBefore requests an RKE2Snapshot before servers are replaced: before each Rollout, or only before an upgrade
 	// to another MinorVersion. The first server is replaced when the snapshot is in the bucket
-	// (serverConfig.etcd.backupConfig.s3). Failed servers are replaced without a snapshot. If not set, Drover takes no
-	// snapshots.
+	// (serverConfig.etcd.backupConfig.s3). Without a bucket, a single server that is changed in place gets the snapshot
+	// on its host. Failed servers are replaced without a snapshot. If not set, Drover takes no snapshots.
 	// +optional
 	SnapshotBefore SnapshotBefore `json:"snapshotBefore,omitempty"`
 
@@ -132,7 +138,8 @@ const (
 type RolloutBefore struct {
 	// certificatesExpiryDays is a number of days. If the certificate of a server's API server expires within this
 	// number of days, Drover replaces the server. If inPlace.mode is Prefer or Require, Drover renews the certificates in
-	// place instead. If not set, Drover does neither. RKE2 renews certificates only when RKE2 starts.
+	// place instead, and also restarts RKE2 on each worker whose certificates expire within this number of days. If not
+	// set, Drover does none of that. RKE2 renews certificates only when RKE2 starts.
 	// +optional
 	// +kubebuilder:validation:Minimum=7
 	CertificatesExpiryDays *int32 `json:"certificatesExpiryDays,omitempty"`

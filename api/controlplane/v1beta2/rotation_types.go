@@ -121,7 +121,7 @@ const (
 	// Set by you on: Node of a worker.
 	SkipRotationAnnotation = "rke2.controlplane.cluster.x-k8s.io/skip-rotation"
 
-	// CertificatesRenewedAtAnnotation contains when Drover last renewed the certificates of the server in place (RFC
+	// CertificatesRenewedAtAnnotation contains when Drover last renewed the certificates of the node in place (RFC
 	// 3339), by the clock of the management cluster's API server.
 	//
 	// Set by Drover on: Machine.

@@ -23,8 +23,8 @@ type RKE2SnapshotSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="clusterName can't change: create another RKE2Snapshot"
 	ClusterName string `json:"clusterName"`
 
-	// file is the name of an existing snapshot in the bucket of the control plane. If not set, Drover takes a new
-	// snapshot and sets file.
+	// file is the name of an existing snapshot in the bucket of the control plane, or on the host of a single server
+	// without a bucket. If not set, Drover takes a new snapshot and sets file.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="file can't change: create another RKE2Snapshot"
 	File string `json:"file,omitempty"`
@@ -45,6 +45,11 @@ type RKE2SnapshotStatus struct {
 	// file is the name of the file in the bucket.
 	// +optional
 	File string `json:"file,omitempty"`
+
+	// onHost is true if the file is not in a bucket, but on the disk of the only server. The file is lost with that disk,
+	// and with a replacement of the server.
+	// +optional
+	OnHost bool `json:"onHost,omitempty"`
 
 	// takenAt is the time of the snapshot.
 	// +optional
@@ -135,6 +140,7 @@ const RolloutServersAnnotation = "rke2.controlplane.cluster.x-k8s.io/servers"
 // +kubebuilder:printcolumn:name="Taken",type="date",JSONPath=".status.takenAt",description="Time since the snapshot"
 // +kubebuilder:printcolumn:name="Size",type="integer",JSONPath=".status.sizeBytes",description="Size in bytes"
 // +kubebuilder:printcolumn:name="File",type="string",JSONPath=".status.file",description="Name of the file in the bucket"
+// +kubebuilder:printcolumn:name="On host",type="boolean",JSONPath=".status.onHost",description="Whether the file is only on the disk of the server"
 type RKE2Snapshot struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.

@@ -141,7 +141,7 @@ type LastRemediationStatus struct {
 	RetryCount int `json:"retryCount"`
 }
 
-// NewestSnapshotStatus identifies the newest snapshot in the bucket.
+// NewestSnapshotStatus identifies the newest snapshot in the bucket, or on the host of a single server without a bucket.
 type NewestSnapshotStatus struct {
 	// file is the name of the file in the bucket.
 	// +required
@@ -152,6 +152,10 @@ type NewestSnapshotStatus struct {
 	// takenAt is the time in the name of the file.
 	// +required
 	TakenAt metav1.Time `json:"takenAt"`
+
+	// onHost is true if the file is on the disk of the only server, and is lost with that disk.
+	// +optional
+	OnHost bool `json:"onHost,omitempty"`
 }
 
 // RolloutStatus lists the servers that are to be replaced or changed in place, and the reasons.

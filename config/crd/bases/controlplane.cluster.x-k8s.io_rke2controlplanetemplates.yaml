@@ -1060,7 +1060,8 @@ spec:
                                 description: |-
                                   certificatesExpiryDays is a number of days. If the certificate of a server's API server expires within this
                                   number of days, Drover replaces the server. If inPlace.mode is Prefer or Require, Drover renews the certificates in
-                                  place instead. If not set, Drover does neither. RKE2 renews certificates only when RKE2 starts.
+                                  place instead, and also restarts RKE2 on each worker whose certificates expire within this number of days. If not
+                                  set, Drover does none of that. RKE2 renews certificates only when RKE2 starts.
                                 format: int32
                                 minimum: 7
                                 type: integer
@@ -1209,7 +1210,8 @@ spec:
                               healthTimeoutSeconds:
                                 description: |-
                                   healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
-                                  reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. Defaults to 600.
+                                  reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. After a reboot, the time
+                                  begins when the host has booted. Defaults to 600.
                                 format: int32
                                 maximum: 7200
                                 minimum: 30
@@ -1224,6 +1226,13 @@ spec:
                                 - Prefer
                                 - Require
                                 type: string
+                              restoreOnFailure:
+                                description: |-
+                                  restoreOnFailure confirms that the host of a single server may roll back a change that it can't revert, such as a
+                                  new minor version. If RKE2 is not healthy within healthTimeoutSeconds, the host restores its previous files and
+                                  the snapshot from just before the restart. All writes since that snapshot are lost. The field has no effect with
+                                  several servers or with an external datastore.
+                                type: boolean
                               workersFollowWindows:
                                 description: workersFollowWindows lets workers that
                                   are changed in place restart only during spec.rollout.windows.
@@ -1260,6 +1269,13 @@ spec:
                                 or unlimited
                               rule: 'type(self) == int ? self >= -2147483648 && self
                                 <= 2147483647 : self == ''unlimited'''
+                          rebootAfter:
+                            description: |-
+                              rebootAfter is a time, for example "2026-03-09T09:00:00Z". Once the time has passed, Drover reboots each host that
+                              has booted before that time: one after the other, servers first and then workers, each after a drain. No Machine
+                              is replaced for a reboot, whatever inPlace.mode is. Machines that were created after the time do not reboot.
+                            format: date-time
+                            type: string
                           revertWindowSeconds:
                             description: |-
                               revertWindowSeconds is how long after a rollout a revert needs no rollout slot, wave or health check. Defaults to
@@ -1272,8 +1288,8 @@ spec:
                             description: |-
                               snapshotBefore requests an RKE2Snapshot before servers are replaced: before each Rollout, or only before an upgrade
                               to another MinorVersion. The first server is replaced when the snapshot is in the bucket
-                              (serverConfig.etcd.backupConfig.s3). Failed servers are replaced without a snapshot. If not set, Drover takes no
-                              snapshots.
+                              (serverConfig.etcd.backupConfig.s3). Without a bucket, a single server that is changed in place gets the snapshot
+                              on its host. Failed servers are replaced without a snapshot. If not set, Drover takes no snapshots.
                             enum:
                             - Rollout
                             - MinorVersion
@@ -2250,6 +2266,10 @@ spec:
                     maxLength: 1024
                     minLength: 1
                     type: string
+                  onHost:
+                    description: onHost is true if the file is on the disk of the
+                      only server, and is lost with that disk.
+                    type: boolean
                   takenAt:
                     description: takenAt is the time in the name of the file.
                     format: date-time
@@ -2710,6 +2730,34 @@ spec:
                 required:
                 - record
                 - revision
+                type: object
+              workerCertificates:
+                description: |-
+                  workerCertificates reports when the certificates of the workers expire. If not set, the cluster has no worker that
+                  Drover watches.
+                properties:
+                  expireAt:
+                    description: expireAt is the first known expiry. If not set, no
+                      time is known.
+                    format: date-time
+                    type: string
+                  machine:
+                    description: machine is the name of the Machine whose certificates
+                      expire at expireAt.
+                    maxLength: 253
+                    type: string
+                  unknown:
+                    description: |-
+                      unknown is the number of workers whose certificates Drover has not been able to read yet. These certificates may
+                      expire before expireAt.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  unknownMachine:
+                    description: unknownMachine is the name of the first of these
+                      workers' Machines.
+                    maxLength: 253
+                    type: string
                 type: object
             type: object
         type: object
@@ -3716,7 +3764,8 @@ spec:
                                 description: |-
                                   certificatesExpiryDays is a number of days. If the certificate of a server's API server expires within this
                                   number of days, Drover replaces the server. If inPlace.mode is Prefer or Require, Drover renews the certificates in
-                                  place instead. If not set, Drover does neither. RKE2 renews certificates only when RKE2 starts.
+                                  place instead, and also restarts RKE2 on each worker whose certificates expire within this number of days. If not
+                                  set, Drover does none of that. RKE2 renews certificates only when RKE2 starts.
                                 format: int32
                                 minimum: 7
                                 type: integer
@@ -3865,7 +3914,8 @@ spec:
                               healthTimeoutSeconds:
                                 description: |-
                                   healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
-                                  reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. Defaults to 600.
+                                  reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. After a reboot, the time
+                                  begins when the host has booted. Defaults to 600.
                                 format: int32
                                 maximum: 7200
                                 minimum: 30
@@ -3880,6 +3930,13 @@ spec:
                                 - Prefer
                                 - Require
                                 type: string
+                              restoreOnFailure:
+                                description: |-
+                                  restoreOnFailure confirms that the host of a single server may roll back a change that it can't revert, such as a
+                                  new minor version. If RKE2 is not healthy within healthTimeoutSeconds, the host restores its previous files and
+                                  the snapshot from just before the restart. All writes since that snapshot are lost. The field has no effect with
+                                  several servers or with an external datastore.
+                                type: boolean
                               workersFollowWindows:
                                 description: workersFollowWindows lets workers that
                                   are changed in place restart only during spec.rollout.windows.
@@ -3916,6 +3973,13 @@ spec:
                                 or unlimited
                               rule: 'type(self) == int ? self >= -2147483648 && self
                                 <= 2147483647 : self == ''unlimited'''
+                          rebootAfter:
+                            description: |-
+                              rebootAfter is a time, for example "2026-03-09T09:00:00Z". Once the time has passed, Drover reboots each host that
+                              has booted before that time: one after the other, servers first and then workers, each after a drain. No Machine
+                              is replaced for a reboot, whatever inPlace.mode is. Machines that were created after the time do not reboot.
+                            format: date-time
+                            type: string
                           revertWindowSeconds:
                             description: |-
                               revertWindowSeconds is how long after a rollout a revert needs no rollout slot, wave or health check. Defaults to
@@ -3928,8 +3992,8 @@ spec:
                             description: |-
                               snapshotBefore requests an RKE2Snapshot before servers are replaced: before each Rollout, or only before an upgrade
                               to another MinorVersion. The first server is replaced when the snapshot is in the bucket
-                              (serverConfig.etcd.backupConfig.s3). Failed servers are replaced without a snapshot. If not set, Drover takes no
-                              snapshots.
+                              (serverConfig.etcd.backupConfig.s3). Without a bucket, a single server that is changed in place gets the snapshot
+                              on its host. Failed servers are replaced without a snapshot. If not set, Drover takes no snapshots.
                             enum:
                             - Rollout
                             - MinorVersion

@@ -50,7 +50,7 @@ spec:
         description: |-
           RKE2Restore restores an etcd backup of a cluster into new machines: Drover verifies the data, deletes all servers, and
           creates new servers with the data. Workers keep running. As long as a restore is not completed, Drover makes no other
-          changes to the servers.
+          changes to the servers. A single server without a bucket is not deleted: its host restores a snapshot from its own disk.
 
           A restore happens once for each name. To restore again, create an RKE2Restore with another name.
         properties:
@@ -115,7 +115,8 @@ spec:
                   file:
                     description: |-
                       file is the name of an etcd snapshot in the bucket and folder of the control plane
-                      (spec.serverConfig.etcd.backupConfig.s3).
+                      (spec.serverConfig.etcd.backupConfig.s3). Without a bucket, file is a snapshot on the host of the only server, and
+                      is restored on that host.
                     minLength: 1
                     type: string
                   newestMember:
@@ -225,6 +226,10 @@ spec:
                       newerSnapshot is the newest snapshot of the same cluster in the bucket. The field is set only if that snapshot is newer
                       than the source.
                     type: string
+                  onHost:
+                    description: onHost is true if the snapshot is on the host of
+                      the only server, and is restored there.
+                    type: boolean
                   otherCluster:
                     description: |-
                       otherCluster is set only if the data belong to another cluster. The value is the UID of the namespace kube-system of

@@ -41,6 +41,10 @@ spec:
       jsonPath: .status.file
       name: File
       type: string
+    - description: Whether the file is only on the disk of the server
+      jsonPath: .status.onHost
+      name: On host
+      type: boolean
     name: v1beta2
     schema:
       openAPIV3Schema:
@@ -85,8 +89,8 @@ spec:
                 type: string
               file:
                 description: |-
-                  file is the name of an existing snapshot in the bucket of the control plane. If not set, Drover takes a new
-                  snapshot and sets file.
+                  file is the name of an existing snapshot in the bucket of the control plane, or on the host of a single server
+                  without a bucket. If not set, Drover takes a new snapshot and sets file.
                 type: string
                 x-kubernetes-validations:
                 - message: 'file can''t change: create another RKE2Snapshot'
@@ -172,6 +176,11 @@ spec:
                 description: nodeName is the Node of the server whose data the file
                   contains.
                 type: string
+              onHost:
+                description: |-
+                  onHost is true if the file is not in a bucket, but on the disk of the only server. The file is lost with that disk,
+                  and with a replacement of the server.
+                type: boolean
               sizeBytes:
                 description: sizeBytes is the size of the file.
                 format: int64
