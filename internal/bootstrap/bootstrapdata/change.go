@@ -44,8 +44,8 @@ func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlp
 	if err != nil {
 		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%v", err).LookAgain()
 	}
-	change.Rotation, err = r.rotation(ctx, t, to.Restart)
-	return change, err
+	change.RestoresOnFailure = t.IsServer() && desired.RestoresOnFailure(controlPlane) && to.Restart.Restore == ""
+	return r.withRestart(ctx, t, change, to.Restart)
 }
 
 // addHosts adds the hosts of the endpoint and of the registration to the desired names of a server, if its names

@@ -2,7 +2,11 @@
 // on the node applies the Change.
 package hostchange
 
-import "github.com/drover-project/drover/internal/release"
+import (
+	"time"
+
+	"github.com/drover-project/drover/internal/release"
+)
 
 // Change is the difference between two rendered configurations of one node. A Change contains secrets.
 type Change struct {
@@ -27,6 +31,22 @@ type Change struct {
 	// Rotation is what the restart rotates. The host does not revert a change with a Token. A change without another
 	// release, Settings and Files is a rotation alone: the host saves no snapshot and reverts nothing.
 	Rotation Rotation
+	// RestoresOnFailure lets a server go back from a change that is not Reversible: the host restores its previous files
+	// and its local snapshot. The server must be the only one.
+	RestoresOnFailure bool
+	// Snapshot is the path of a snapshot on the host whose data the only server gets, empty for none. Rotation.Token is
+	// then the token that opens the snapshot. If RKE2 is not healthy afterwards, the host goes back to its present data.
+	Snapshot string
+	// Reboot makes the host reboot instead of restarting RKE2. Such a Change has no other part.
+	Reboot Reboot
+}
+
+// Reboot is a request for a reboot. The zero value requests none.
+type Reboot struct {
+	// Request identifies the request. A host reboots at most once for each.
+	Request string
+	// Age is how long ago the request became due. A host that has been up for a shorter time does not reboot.
+	Age time.Duration
 }
 
 // Rotation is the part of a rotation that a host does. The zero value rotates nothing.

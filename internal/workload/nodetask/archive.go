@@ -32,6 +32,9 @@ var scripts embed.FS
 // packages, a stop of RKE2 and a wait for health. The limits are in the scripts.
 func Longest(healthTimeout time.Duration) time.Duration { return 2*healthTimeout + 25*time.Minute }
 
+// ResetTime is what a Switch that replaces the data of etcd may take in addition to Longest.
+const ResetTime = 20 * time.Minute
+
 // script joins files of the folder sh.
 func script(names ...string) string {
 	var text []byte
@@ -89,6 +92,8 @@ func validate(t Task) error {
 		return Refused{fmt.Sprintf("%q or %q is not a release of RKE2", c.From, c.To)}
 	case badPath(c.DataDir):
 		return Refused{fmt.Sprintf("the data directory %q is not absolute, or has a control character", c.DataDir)}
+	case c.Snapshot != "" && badPath(c.Snapshot):
+		return Refused{fmt.Sprintf("the path %q of the snapshot is not absolute, or has a control character", c.Snapshot)}
 	case control(c.Source.ArtifactURL),
 		slices.ContainsFunc(c.Source.Environment, func(v string) bool { return control(v) || !variablePattern.MatchString(v) }):
 		return Refused{"the artifact URL or a proxy variable has a control character or an invalid name"}
@@ -111,7 +116,8 @@ func contents(t Task) map[string]string {
 	c := t.Change
 	files := map[string]string{
 		"task.sh": script("common.sh", "source.sh", "release.sh", "archives.sh", "images.sh", "runtime.sh", "room.sh",
-			"files.sh", "demands.sh", "health.sh", "token.sh", "rotation.sh", "dependents.sh", "recheck.sh", "main.sh"),
+			"files.sh", "demands.sh", "health.sh", "token.sh", "rotation.sh", "dependents.sh", "recheck.sh", "reboot.sh", "revision.sh",
+			"data.sh", "main.sh"),
 		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"), "demands.awk": script("demands.awk"),
 		"node": t.Node, "service": c.Service, "data-dir": path.Clean(c.DataDir), "from": c.From, "to": c.To,
 		"health-timeout": strconv.Itoa(int(t.HealthTimeout.Seconds())),
@@ -121,10 +127,20 @@ func contents(t Task) map[string]string {
 	}
 	newRegistry := slices.ContainsFunc(c.Files, func(f hostchange.File) bool { return path.Base(f.Path) == "registries.yaml" }) ||
 		slices.ContainsFunc(c.Settings, func(s hostchange.Setting) bool { return strings.HasSuffix(s.Key, "-registry") })
-	for name, set := range map[string]bool{"reversible": c.Reversible, "air-gapped": c.Source.AirGapped, "new-registry": newRegistry} {
+	for name, set := range map[string]bool{
+		"reversible": c.Reversible, "air-gapped": c.Source.AirGapped, "new-registry": newRegistry,
+		"rolls-back": c.RestoresOnFailure && !c.Reversible,
+	} {
 		if set {
 			files[name] = ""
 		}
+	}
+	if c.Snapshot != "" {
+		files["snapshot"] = c.Snapshot
+	}
+	if c.Reboot.Request != "" {
+		files["reboot"] = c.Reboot.Request
+		files["reboot-age"] = strconv.Itoa(int(c.Reboot.Age.Seconds()))
 	}
 	maps.Copy(files, rotationFiles(c))
 	maps.Copy(files, demandFiles(c.Demands))

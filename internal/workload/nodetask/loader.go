@@ -38,6 +38,11 @@ func (p platform) load() []string {
 	return []string{hostLoader, "--library-path", strings.Join(paths, ":")}
 }
 
+// enter returns the words in front of a command that runs in the mount namespace of the host.
+func (p platform) enter() []string {
+	return append(p.load(), hostRoot+"/usr/bin/nsenter", "-t", "1", "-m", "--", "/usr/bin/env", "-i")
+}
+
 // neutralEnvironment overrides the variables with which an image could make the loader or the shell read its files.
 func neutralEnvironment() []corev1.EnvVar {
 	env := []corev1.EnvVar{{Name: "LC_ALL", Value: "C"}}

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -57,10 +58,12 @@ func hasSecret(pod metav1.Object) bool {
 
 // command returns the command of a task's container. The arguments of the host's shell follow.
 func (t Task) command(p platform) []string {
-	enter := strings.Join(p.load(), " ") + " " + hostRoot + "/usr/bin/nsenter -t 1 -m -- /usr/bin/env -i "
+	enter := strings.Join(p.enter(), " ") + " "
 	const shell = `/bin/sh -c "$@"`
 	line := "exec " + enter + shell + " </dev/null"
 	switch {
+	case t.Verb == transfer:
+		line = "exec " + enter + "sleep " + strconv.Itoa(int(transferLife.Seconds()))
 	case t.isInline():
 		line = `echo "$ARCHIVE" | ` + enter + "/usr/bin/base64 -d | " + enter + shell
 	case t.needsInput():
@@ -114,7 +117,7 @@ func resultOf(verb Verb, pod *corev1.Pod) Result {
 		state, message, _ := strings.Cut(ended.Message, "\n")
 		results := []State{Succeeded, Canceled, Reverted, Failed}
 		if verb == Prepare {
-			results = []State{Succeeded, Blocked}
+			results = []State{Succeeded, Blocked, Needless}
 		}
 		if ended.ExitCode == 0 && slices.Contains(results, State(state)) {
 			return Result{State(state), oneLine(message)}

@@ -51,6 +51,8 @@ const (
 	Succeeded State = "Succeeded"
 	// Blocked means that Prepare has failed. Nothing has changed.
 	Blocked State = "Blocked"
+	// Needless means that Prepare has found that the host has booted since the request for a reboot.
+	Needless State = "Needless"
 	// Canceled means that the Switch has changed nothing and never will.
 	Canceled State = "Canceled"
 	// Reverted means that the host has restored the previous state.

@@ -68,6 +68,7 @@ check() {
     if [ -z "$renewed" ] && lease=$(get_lease); then
         [ "$lease" = "${first_lease:=$lease}" ] || renewed=yes
     fi
+    check_reboot || return
     # RKE2 reports its start when the new API server is ready. At that moment RKE2 writes the remaining manifests.
     systemctl is-active --quiet "$unit" || unhealthy "$unit has not started" || return
     [ "$phase" != check ] || { check_certificates && check_keys; } || return

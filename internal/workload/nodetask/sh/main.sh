@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # common.sh sets the variables.
 # The last part of task.sh. Usage: task.sh install|recover|run|clean|again
 # The name of the file phase.* is the phase of a switch: stage, apply, restart, check, and for a revert restore, reset
-# and recheck. Each phase can be repeated.
+# and recheck. The data of etcd change in the phases restart and reset. Each phase can be repeated.
 
 # The start of the unit includes ExecStartPre, so RKE2 starts only after the files are whole.
 install_unit() {
@@ -46,6 +46,7 @@ enter() {
 clean() {
     discard
     drop_images
+    rm -f "$own_copy"
     systemctl disable --quiet drover-task.service || true
     mv "$work" "$dir/trash"
     rm -rf "$dir/trash"
@@ -80,7 +81,8 @@ check_before_download() {
     stage
     check_demands
     discard
-    check_rotation
+    check_data
+    [ -e snapshot ] || check_rotation
     # On a host with image archives, the archives of the new release may have these images.
     for file in "$data"/agent/images/*.tar* "$artifacts/$to"; do [ ! -e "$file" ] || return 0; done
     pull_new_images
@@ -91,6 +93,7 @@ prepare() {
     need_space /var/lib/rancher/drover 16
     # Room for the result, if the disk is full at the end of the switch.
     head -c 262144 /dev/urandom >reserve
+    prepare_reboot
     locate
     [ -x "$data/bin/kubectl" ] || fail "The binary $data/bin/kubectl is missing."
     check_before_download
@@ -98,20 +101,20 @@ prepare() {
     pull_new_images
     stage
     discard
-    prepare_guard
+    [ -e snapshot ] || prepare_guard
     : >phase.none
     find . -exec sync {} +
     finish prepare Succeeded "$remarks"
 }
 
 save_snapshot() {
-    [ ! -e reversible ] && [ ! -e alone ] && [ "$service" = server ] || return 0
-    [ -d "$data/server/db/etcd/member" ] || [ -f "$manifests/etcd.yaml" ] || return 0
+    [ ! -e reversible ] && [ ! -e alone ] && [ ! -e snapshot ] && [ "$service" = server ] && has_etcd || return 0
     try 'save a local snapshot of etcd' timeout 300 "$program" etcd-snapshot save --name="before-${dir##*/}" --etcd-s3=false
     name=$(printf '%s\n' "$output" | sed -n 's/.*Snapshot \([^ ]*\) saved.*/\1/p' | head -n 1)
     saved="The local snapshot ${name:-before-${dir##*/}} has the data from before the change."
     remarks="$remarks $saved"
     echo "$saved"
+    [ ! -e rolls-back ] || copy_snapshot "$name"
 }
 
 begin() {
@@ -122,6 +125,7 @@ begin() {
     [ "$installed" = "$to" ] || [ -d release ] || [ -d packages ] || fail 'The release on the host has changed since the preparation.'
     [ "$installed" != "$to" ] || rm -rf packages
     stage
+    check_data
     save_snapshot
     remember
     printf '%s' "$remarks" >remarks
@@ -133,9 +137,12 @@ begin() {
 # give_up CAUSE: begins the revert, or ends a change that can't be reverted. In the phase apply, the new release has not run.
 give_up() {
     rm -rf release
-    if [ "$phase" != apply ]; then
+    if [ "$phase" != apply ] && [ -e before.lost ]; then
+        [ -e rolling-back ] || mv rolls-back rolling-back
+    elif [ "$phase" != apply ] && [ ! -e snapshot ]; then
         if [ -e alone ]; then
             keep_check || true
+            [ -e certificates ] || [ -e keys ] || [ -e token ] || finish switch Failed "$1"
             finish switch Failed "The host has restarted RKE2 for the rotation, and has nothing to revert.$(cat remarks)$(rotation_remarks) $1"
         fi
         if [ ! -e reversible ] || [ -e token ]; then failed "The host keeps the new state, because the change can't be reverted." "$1"; fi
@@ -149,15 +156,20 @@ give_up() {
 failed() {
     keep_former || true
     keep_check || true
-    finish switch Failed "$1$(cat remarks)$(rotation_remarks) The previous files are in $dir/former. $2"
+    held=''
+    [ ! -e "$hold_unit" ] || held=" RKE2 does not start until you remove $hold_unit."
+    finish switch Failed "$1$(cat remarks)$(rotation_remarks) The previous files are in $dir/former.$held $2"
 }
 
 # repair: makes the files whole, with the new or the former state.
 repair() {
     if [ "$phase" = apply ]; then
-        if error=$(apply 2>&1); then enter restart; else give_up "failed to apply the change: $(echo "$error" | tail -n 1 | redact)"; fi
+        # The files for a restore may not fit the present data.
+        if error=$({ [ ! -e snapshot ] || hold_rke2; } && apply 2>&1); then enter restart; else give_up "failed to apply the change: $(echo "$error" | tail -n 1 | redact)"; fi
     fi
     if [ "$phase" = restore ]; then
+        # The previous release must not start with the data of the new one.
+        if [ -e snapshot ] || [ -e rolling-back ]; then hold_rke2 || true; fi
         error=$(restore 2>&1) || failed "The host has failed to restore the previous state: $(echo "$error" | tail -n 1 | redact)." "$(cat cause)"
         enter reset
     fi
@@ -174,14 +186,28 @@ end_success() {
     retire_images
 }
 
-remove_ways_back() { rm -rf "$dir"/../*/check "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added; }
+remove_ways_back() { rm -rf "$dir"/../*/check "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added "$db"/drover-kept-*; }
+
+restart() {
+    if [ -e reboot ]; then
+        reboot_host
+    elif [ ! -e snapshot ]; then
+        stop_rke2 && rotate && enter check
+    elif reset_data "$(cat snapshot)"; then
+        enter check
+    else
+        give_up "$cause"
+        repair
+    fi
+}
 
 switch() {
     [ "$phase" != none ] || begin
     before=$(cat before.release)
     repair
-    if [ "$phase" = restart ]; then stop_rke2 && rotate && enter check; fi
+    [ "$phase" != restart ] || restart
     if [ "$phase" = check ]; then
+        [ ! -e snapshot ] || release_rke2
         failure=''
         [ ! -e rotate.failed ] || failure="failed to rotate the certificates: $(cat rotate.failed). "
         if ! await_health "$to" "$before"; then
@@ -195,12 +221,17 @@ switch() {
         fi
         repair
     fi
-    if [ "$phase" = reset ]; then stop_rke2 && enter recheck; fi
+    if [ "$phase" = reset ]; then
+        stop_rke2
+        go_back_data
+        enter recheck
+    fi
+    if [ -e snapshot ] || [ -e rolling-back ]; then release_rke2; fi
     if await_health "$before" "$to"; then
         remove_backups
-        finish switch Reverted "The host has restored the previous state, and RKE2 is healthy again. $(cat cause)"
+        finish switch Reverted "$(restored), and RKE2 is healthy again.$(losses) $(cat cause)"
     fi
-    finish switch Reverted "The host has restored the previous state, but RKE2 is still not healthy: $cause. $(cat cause)"
+    finish switch Reverted "$(restored), but RKE2 is still not healthy: $cause.$(losses) $(cat cause)"
 }
 
 # A shutdown is no result: the task continues after the boot.
@@ -213,7 +244,7 @@ clean) clean ;;
 again) check_again ;;
 recover) [ -e "$dir/switch.result" ] || repair ;;
 run)
-    if [ -e "$dir/switch.result" ] || grep -qsx Blocked "$dir/prepare.result"; then
+    if [ -e "$dir/switch.result" ] || grep -qsxE 'Blocked|Needless' "$dir/prepare.result"; then
         clean
     elif [ "$phase" = stage ]; then
         finish switch Canceled 'The switch was interrupted before the first change.'

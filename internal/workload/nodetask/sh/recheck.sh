@@ -34,7 +34,7 @@ list_parts() {
 keep_check() {
     [ "$phase" = check ] && [ ! -e rotate.failed ] || return 0
     rm -rf reserve "$dir/check" check && mkdir check && : >check/secrets && : >check/parts || return
-    for file in task.sh ./*.awk service data-dir node from to phase.check before.* remarks alone certificates keys; do
+    for file in task.sh ./*.awk service data-dir node from to phase.check before.* remarks alone certificates keys reboot; do
         [ ! -e "$file" ] || ln "$file" check/ || return
     done
     [ -e alone ] || list_parts >check/parts || return

@@ -32,6 +32,8 @@ token_source() {
 stage_token() {
     new_token=''
     [ -e token ] || return 0
+    # The snapshot of a restore mostly has the present token.
+    [ ! -e snapshot ] || [ "$(key_of "$(cat token)")" != "$(key_of "$(cat "$data/server/token")")" ] || return 0
     [ -f "$config" ] || fail "The file $config is missing."
     present=$(present_token 2>&1) || fail "$present"
     obstacle=$(token_source | head -n 1)

@@ -1,0 +1,93 @@
+package supervisor
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// saveTime is how long RKE2 may take to write a snapshot.
+const saveTime = 10 * time.Minute
+
+// Snapshot is a snapshot of etcd on the disk of a server.
+type Snapshot struct {
+	Name string
+	// Path is absolute.
+	Path    string
+	Size    int64
+	Created time.Time
+}
+
+// snapshotRequest never names a bucket, so RKE2 uses only its disk (k3s: pkg/etcd/snapshot_handler.go). Without quorum,
+// RKE2 never answers such a request.
+type snapshotRequest struct {
+	Operation string   `json:"operation"`
+	Name      []string `json:"name,omitempty"`
+	// Retention is always 0. Otherwise a new snapshot deletes older ones whose names begin alike.
+	Retention int `json:"retention"`
+}
+
+func (c Client) askForSnapshots(ctx context.Context, request snapshotRequest, into any) error {
+	body, err := json.Marshal(request)
+	if err == nil {
+		body, err = c.send(ctx, http.MethodPost, "/db/snapshot", body)
+	}
+	if err == nil && json.Unmarshal(body, into) != nil {
+		return errors.New("the supervisor returned invalid data for /db/snapshot")
+	}
+	return err
+}
+
+// Snapshots returns the files in the server's directory for snapshots.
+func (c Client) Snapshots(ctx context.Context) ([]Snapshot, error) {
+	var list struct {
+		Items []struct {
+			Spec struct {
+				SnapshotName string `json:"snapshotName"`
+				Location     string `json:"location"`
+			} `json:"spec"`
+			Status struct {
+				Size         resource.Quantity `json:"size"`
+				CreationTime time.Time         `json:"creationTime"`
+			} `json:"status"`
+		} `json:"items"`
+	}
+	if err := c.askForSnapshots(ctx, snapshotRequest{Operation: "list"}, &list); err != nil {
+		return nil, err
+	}
+	var out []Snapshot
+	for _, item := range list.Items {
+		if path, isLocal := strings.CutPrefix(item.Spec.Location, "file://"); isLocal {
+			out = append(out, Snapshot{Name: item.Spec.SnapshotName, Path: path, Size: item.Status.Size.Value(), Created: item.Status.CreationTime})
+		}
+	}
+	return out, nil
+}
+
+// SaveSnapshot takes a snapshot, and returns the name of its file, which begins with base.
+func (c Client) SaveSnapshot(ctx context.Context, base string) (string, error) {
+	timeouts := workload.TimeoutsOf(ctx)
+	timeouts.Call = saveTime
+	var result struct {
+		Created []string `json:"created"`
+	}
+	if err := c.askForSnapshots(workload.WithTimeouts(ctx, timeouts), snapshotRequest{Operation: "save", Name: []string{base}}, &result); err != nil {
+		return "", err
+	}
+	if len(result.Created) == 0 {
+		return "", errors.New("RKE2 has saved no snapshot: see the log of rke2-server")
+	}
+	return result.Created[0], nil
+}
+
+// DeleteSnapshot deletes a file. RKE2 also reports success if the file stays.
+func (c Client) DeleteSnapshot(ctx context.Context, name string) error {
+	return c.askForSnapshots(ctx, snapshotRequest{Operation: "delete", Name: []string{name}}, &struct{}{})
+}
