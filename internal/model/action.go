@@ -160,7 +160,7 @@ type StartRestore struct {
 	Restore string `json:"restore"`
 }
 
-// RefuseRestore records that the restore will never start.
+// RefuseRestore records that the restore will never start, or that a host has not restored the data.
 type RefuseRestore struct {
 	Restore string `json:"restore"`
 	// Why is the cause and the advice, for the condition of the RKE2Restore.

@@ -66,7 +66,13 @@ type Change struct {
 	Desired bool `json:"desired,omitzero"`
 	// OnlyRenews is true if the change renews the certificates, and leaves the configuration as it is.
 	OnlyRenews bool `json:"onlyRenews,omitzero"`
-	// NeedsDrain is true if the minor version changes.
+	// Reboots is true if the host reboots, and Restores if the host restores a snapshot. Such a change is Desired while its
+	// request lasts.
+	Reboots  bool `json:"reboots,omitzero"`
+	Restores bool `json:"restores,omitzero"`
+	// RestoresOnFailure is true if the host goes back to its snapshot after a failure that it can't revert.
+	RestoresOnFailure bool `json:"restoresOnFailure,omitzero"`
+	// NeedsDrain is true if the minor version changes, or the host reboots.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
 	// Retries is how often the host has already failed to prepare this change of the release.
 	Retries int `json:"retries,omitzero"`
@@ -96,9 +102,10 @@ func (m Machine) Restarting() bool {
 	return m.Change != nil && m.Change.Step != StepPrepare && m.Change.Step != StepEnded
 }
 
-// MayBeDownForRestart reports whether Drover's own restart explains a server that does not work.
+// MayBeDownForRestart reports whether Drover's own restart explains a server that does not work. A host that does not return
+// from a reboot stays explained, so that only an operator replaces it: the next host might not return either.
 func (m Machine) MayBeDownForRestart() bool {
-	return m.Change != nil && m.Change.Step == StepSwitch && !m.Change.Overdue
+	return m.Change != nil && m.Change.Step == StepSwitch && (!m.Change.Overdue || m.Change.Reboots)
 }
 
 // PrepareChange makes a host download and check a change in place. The change to the current spec begins with
@@ -107,6 +114,9 @@ type PrepareChange struct {
 	Machine string `json:"machine"`
 	// OnlyRenews prepares the renewal of the certificates instead, without the change of the spec.
 	OnlyRenews bool `json:"onlyRenews,omitzero"`
+	// Reboots prepares a reboot instead, and Restores the current restore.
+	Reboots  bool `json:"reboots,omitzero"`
+	Restores bool `json:"restores,omitzero"`
 }
 
 // AnnounceRestart makes Cluster API show the Machine as updating, so that no MachineHealthCheck marks the Machine. The
@@ -124,6 +134,9 @@ type DrainNode struct {
 // task.
 type RestartServer struct {
 	Machine string `json:"machine"`
+	// Reboots and Restores repeat what was prepared, for messages only.
+	Reboots  bool `json:"reboots,omitzero"`
+	Restores bool `json:"restores,omitzero"`
 }
 
 // AllowRemediation lets MachineHealthChecks mark a restarting Machine again.
@@ -153,10 +166,16 @@ type EndChange struct {
 
 // Describe implements Action.
 func (a PrepareChange) Describe() string {
-	if a.OnlyRenews {
+	switch {
+	case a.OnlyRenews:
 		return "prepare the renewal of the certificates on the host of Machine " + a.Machine
+	case a.Reboots:
+		return "prepare the reboot on the host of Machine " + a.Machine
+	case a.Restores:
+		return "prepare the restore on the host of Machine " + a.Machine
+	default:
+		return "prepare the change on the host of Machine " + a.Machine
 	}
-	return "prepare the change on the host of Machine " + a.Machine
 }
 
 // Describe implements Action.
@@ -167,7 +186,14 @@ func (a DrainNode) Describe() string { return "drain the Node of Machine " + a.M
 
 // Describe implements Action.
 func (a RestartServer) Describe() string {
-	return "apply the change and restart RKE2 on Machine " + a.Machine
+	switch {
+	case a.Reboots:
+		return "reboot the host of Machine " + a.Machine
+	case a.Restores:
+		return "restore the snapshot on the host of Machine " + a.Machine
+	default:
+		return "apply the change and restart RKE2 on Machine " + a.Machine
+	}
 }
 
 // Describe implements Action.

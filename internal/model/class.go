@@ -37,6 +37,7 @@ func (DropHooks) class() Class                { return ClassLeave }
 func (FinishDeletion) class() Class           { return ClassLeave }
 
 func (PrepareChange) class() Class    { return ClassRestart }
+func (PrepareWorker) class() Class    { return ClassRestart }
 func (AnnounceRestart) class() Class  { return ClassRestart }
 func (DrainNode) class() Class        { return ClassRestart }
 func (RestartServer) class() Class    { return ClassRestart }

@@ -32,7 +32,7 @@ func (s *Observation) HealthPolicyFor(f HealthFacts) HealthPolicy {
 	case f.HasChecks, f.CrashLoop:
 		policy.BetweenServers = f.MinHealthy
 	}
-	if s.HasOutdated() {
+	if s.NeedsRollout() {
 		policy.Waived = !s.SpreadsChange()
 		policy.AfterChange = f.ChangeHasReachedServer
 	}
@@ -76,7 +76,10 @@ func (s *Observation) HasOutdated() bool {
 	return false
 }
 
-// SpreadsChange reports whether an outdated server would get a new change. Only such a rollout waits for health checks,
+// NeedsRollout reports whether a Machine differs from the spec, or a host has to reboot.
+func (s *Observation) NeedsRollout() bool { return s.HasOutdated() || s.HasRebootDue() }
+
+// SpreadsChange reports whether an outdated server would get a new change, or the next step is a reboot. Only such a rollout waits for health checks,
 // a rollout slot and earlier waves.
 func (s *Observation) SpreadsChange() bool {
 	for i := range s.Machines {
@@ -84,7 +87,8 @@ func (s *Observation) SpreadsChange() bool {
 			return true
 		}
 	}
-	return false
+	// A reboot comes after a repair or a revert, and must not make them wait.
+	return !s.HasOutdated() && s.HasRebootDue()
 }
 
 func (m *Machine) getsNewChange() bool {

@@ -17,7 +17,7 @@ func Actions() []Action {
 		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{}, TakeSnapshot{},
 		SetNodeRef{}, MoveVirtualIP{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
 		PrepareChange{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{},
-		TakeSlot{}, ReleaseSlot{}, DeleteNode{},
+		TakeSlot{}, ReleaseSlot{}, DeleteNode{}, PrepareWorker{},
 	}
 }
 

@@ -72,12 +72,15 @@ type Machine struct {
 	// RestartDue is true while the server has to restart for the current round of a rotation. The
 	// Change of such a Machine is Desired if it is that restart.
 	RestartDue bool `json:"restartDue,omitzero"`
+	// RebootDue is true while spec.rollout.rebootAfter asks for a reboot of the host. That does not make the Machine
+	// outdated, so no rule replaces a server for a reboot.
+	RebootDue bool `json:"rebootDue,omitzero"`
 	// Superseded is true for an outdated Machine that was created for a change which
 	// the spec no longer asks for, while servers from before that change exist.
 	Superseded bool `json:"superseded,omitzero"`
 	// Reverts is true for an outdated Machine that the spec takes back to its configuration from before a recent change.
 	Reverts bool `json:"reverts,omitzero"`
-	// OutdatedAt is when an up-to-date Machine becomes outdated only because
+	// OutdatedAt is when an up-to-date Machine becomes outdated or has to reboot only because
 	// time passes. Zero for never.
 	OutdatedAt time.Time `json:"outdatedAt,omitzero"`
 	// DeletionPriority is the annotation cluster.x-k8s.io/delete-machine: a scale
@@ -274,8 +277,11 @@ func (s *Observation) MemberOf(machine string) (Member, bool) {
 	return Member{}, false
 }
 
-// MatchesSpec reports whether the desired servers exist, and no others.
+// MatchesSpec reports whether the desired servers exist, and no others, and no host has to reboot.
 func (s *Observation) MatchesSpec() bool {
 	differs := func(m Machine) bool { return m.Deleting || !m.UpToDate() }
+	if s.HasRebootDue() {
+		return false
+	}
 	return !s.ControlPlane.Deleting && len(s.Machines) == s.ControlPlane.Replicas && !slices.ContainsFunc(s.Machines, differs)
 }

@@ -28,6 +28,8 @@ type Observation struct {
 	// StrandedWorkers are sorted by name. The list is also empty while the Nodes are unknown.
 	StrandedWorkers []StrandedWorker `json:"strandedWorkers,omitzero"`
 
+	// WorkerRestarts are the workers that have to reboot or to renew their certificates.
+	WorkerRestarts WorkerRestarts `json:"workerRestarts,omitzero"`
 	// Operation is the operation that was requested or is in progress.
 	Operation
 
@@ -58,7 +60,7 @@ type RolloutSnapshot struct {
 	Name string `json:"name"`
 	// Requested is true when the RKE2Snapshot exists.
 	Requested bool `json:"requested,omitzero"`
-	// Available reports whether the data are in the bucket. If the last attempt has
+	// Available reports whether the data are in the bucket or on the host. If the last attempt has
 	// failed, the value is false, and the Reason is the cause.
 	Available Fact[bool] `json:"available"`
 }

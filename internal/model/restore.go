@@ -7,12 +7,16 @@ import (
 )
 
 // Restore is the replacement of a cluster's data by the data of a snapshot, in new
-// machines.
+// machines or on the host of the only server.
 type Restore struct {
 	// Name is the name of the RKE2Restore.
 	Name string `json:"name"`
 	// Source describes the data for messages, as in "snapshot nightly-cp-a-1765950000".
 	Source string `json:"source"`
+	// OnHost is true if there is no bucket, so that the only server has to restore a snapshot from its own disk.
+	OnHost bool `json:"onHost,omitzero"`
+	// WithoutAPIFor is how long Drover has not reached the workload cluster, for a restore OnHost.
+	WithoutAPIFor time.Duration `json:"withoutAPIForNanoseconds,omitzero"`
 	// TakenAt is the time of the data, zero until the data are verified. All
 	// later changes are lost.
 	TakenAt time.Time `json:"takenAt,omitzero"`
@@ -65,10 +69,16 @@ type Restore struct {
 // TrialWarning is the warning about a newer snapshot that another Cluster has written.
 const TrialWarning = "The newer snapshot has the prefix of another Cluster. Restore that file only if that Cluster has replaced the original, and was no trial beside it"
 
+// SnapshotsOnHostWarning is the warning about the backups of a single server without a bucket.
+const SnapshotsOnHostWarning = "The snapshots are only on the host of the server, and are lost with its disk (" + Manual + "operate/without-bucket.md)"
+
 // DescribeNewerSnapshot returns how NewerSnapshot relates to the data.
 func (r Restore) DescribeNewerSnapshot() string {
 	if r.NewestMember {
 		return "snapshot " + r.NewerSnapshot + " has newer data than the member"
+	}
+	if r.OnHost {
+		return "the host has the newer snapshot " + r.NewerSnapshot
 	}
 	return "the bucket has the newer snapshot " + r.NewerSnapshot
 }

@@ -34,6 +34,8 @@ const (
 	RunbookUpgradedByOther = Manual + "operate/change-fails.md#another-tool-has-upgraded-the-servers"
 	RunbookEtcdUpgrade     = Manual + "operate/etcd-upgrade.md#a-rollout-waits-for-etcd"
 
+	RunbookReboot        = Manual + "operate/reboot.md#a-reboot-waits"
+	RunbookWithoutBucket = Manual + "operate/without-bucket.md#the-restore-is-refused"
 	RunbookInPlaceFails  = Manual + "operate/in-place-fails.md"
 	RunbookChartNotReady = Manual + "operate/in-place-fails.md#a-chart-is-not-ready"
 	RunbookWorkerWaits   = Manual + "operate/in-place-fails.md#a-worker-waits"

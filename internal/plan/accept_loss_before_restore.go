@@ -19,7 +19,7 @@ var acceptLossBeforeRestore = Rule{
 	Name:     AcceptLossBeforeRestore,
 	Activity: Restoring,
 	Why:      "A restore replaces the data of the cluster and can't be undone. All changes after the time of the snapshot are lost.",
-	Next:     "all servers are deleted, and a new server starts with the restored data",
+	Next:     afterConfirmation,
 	Options: []string{
 		"confirm the restore: set the fields of the RKE2Restore that the message names",
 		"delete the RKE2Restore to cancel the restore",
@@ -41,7 +41,8 @@ var acceptLossBeforeRestore = Rule{
 		if r.NewerSnapshot != "" && !r.LossAccepted {
 			unblock += " and create another one with spec.source.file: " + r.NewerSnapshot
 		}
-		memberMayHelp := !r.NewestMember && v.mayHaveNewerData() && !v.seenWithQuorum()
+		isFromBucket := !r.NewestMember && !r.OnHost
+		memberMayHelp := isFromBucket && v.mayHaveNewerData() && !v.seenWithQuorum()
 		if !r.LossAccepted && r.Supersedes == "" && memberMayHelp {
 			unblock += "; if etcd has lost quorum and a server still runs, an RKE2Restore with spec.source.newestMember restores the data of the server"
 		}
@@ -52,8 +53,12 @@ var acceptLossBeforeRestore = Rule{
 			unblock += ". " + warning
 		}
 		if r.DataVersion != "" {
-			reasons = append(reasons, fmt.Sprintf("the data have version %s, and the new servers get version %s unless you set spec.restoreVersion of the RKE2Restore",
-				r.DataVersion, r.NewVersion))
+			outcome := "the new servers get"
+			if r.OnHost {
+				outcome = "the server keeps"
+			}
+			reasons = append(reasons, fmt.Sprintf("the data have version %s, and %s version %s unless you set spec.restoreVersion of the RKE2Restore",
+				r.DataVersion, outcome, r.NewVersion))
 		}
 		return wait(v.restoreWait(strings.Join(reasons, "; "), unblock).Because(model.CauseConfirmation, model.RemedyConfirmRestore))
 	},

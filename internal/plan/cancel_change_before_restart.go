@@ -37,13 +37,13 @@ var cancelChangeBeforeRestart = Rule{
 
 func (v *view) isCanceled(m *model.Machine) bool {
 	c := m.Change
-	followsSpec := v.restartOf(m).cause == forRollout
+	followsSpec := v.restartOf(m).cause == forRollout && !c.Reboots
 	leaves := m.Deleting && !v.restartsWhileDeleted(m)
 	modeForbids := followsSpec && v.ControlPlane.InPlace == model.InPlaceNever
 	switch {
 	case c.Step == model.StepSwitch && c.State != model.ChangeCanceled:
 		return false
-	case leaves, !c.Desired, modeForbids:
+	case leaves, !c.Desired, modeForbids, c.Reboots && !slices.Contains(v.toReboot(), m):
 		return true
 	case c.Step == model.StepEnded:
 		return false

@@ -34,7 +34,7 @@ func (v *view) mustKeepVersion(m *model.Machine) bool {
 func (v *view) noneIsUpgraded() bool {
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
 		switches := m.Change != nil && m.Change.Step == model.StepSwitch && !m.Change.OnlyRenews
-		return !m.Irreversible || switches
+		return !m.Irreversible || (switches && !reboots(m))
 	})
 }
 
@@ -114,12 +114,14 @@ func renewsFirst(s *model.Observation) bool {
 func withoutPendingChange(s model.Observation) model.Observation {
 	s.ControlPlane.Slot = model.SlotNotNeeded
 	s.ControlPlane.HealthPolicy.Waived = true
+	s.WorkerRestarts.Reboots = model.WorkerQueue{}
 	s.Machines = slices.Clone(s.Machines)
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		m.Outdated = nil
 		m.ReplacementReasons = nil
 		m.Irreversible = false
+		m.RebootDue = false
 		if m.Renewal != "" {
 			m.Outdated = []string{m.Renewal}
 		}

@@ -9,13 +9,13 @@ import (
 // DrainBeforeRestart is the name of the rule below.
 const DrainBeforeRestart = "drain_before_restart"
 
-// drainBeforeRestart drains the Node before its minor version changes. Pods keep running
+// drainBeforeRestart drains the Node before its minor version changes or its host reboots. Pods keep running
 // during every other restart.
 var drainBeforeRestart = Rule{
 	Name:     DrainBeforeRestart,
 	Activity: Restarting,
 	Patience: stepPatience,
-	Why:      "Kubernetes does not support a new minor version of the kubelet under running pods.",
+	Why:      "Kubernetes does not support a new minor version of the kubelet under running pods. A reboot would end the pods without regard to their PDBs.",
 	Next:     "another voter leads and RKE2 restarts",
 	Options: []string{
 		"free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod",

@@ -22,7 +22,7 @@ var holdRollout = Rule{
 	Next:    "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
 	Options: []string{endHold, correctSpec, awaitTopology},
 	decide: func(v *view) (model.Decision, bool) {
-		if len(v.outdated()) == 0 {
+		if !v.hasRolloutWork() || v.workerReboots() {
 			return pass()
 		}
 		if held := v.rolloutHeld(); len(held) > 0 {

@@ -35,7 +35,7 @@ var prepareChangeBeforeRestart = Rule{
 		for _, m := range v.toChange() {
 			switch c := m.Change; {
 			case c == nil, v.isBlocked(m) && c.For >= model.RetryAfter(c.Retries):
-				return do(model.PrepareChange{Machine: m.Name})
+				return do(model.PrepareChange{Machine: m.Name, Reboots: len(v.toReboot()) > 0})
 			case v.isBlocked(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:

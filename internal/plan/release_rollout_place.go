@@ -31,7 +31,7 @@ func (v *view) mayReleaseSlot() bool {
 	if v.ControlPlane.Slot != model.SlotTaken || v.allowed.suspendsRollout() || !v.isSteady() {
 		return false
 	}
-	return len(v.outdated()) == 0 || v.rolloutRests()
+	return !v.hasRolloutWork() || v.rolloutRests()
 }
 
 // isResting reports whether a hold, the topology or a closed window keeps the next server from being begun.
@@ -59,10 +59,10 @@ func (v *view) rolloutRests() bool {
 		return false
 	}
 	snapshotUnknown := v.RolloutSnapshot != nil && !v.RolloutSnapshot.Available.Known
-	if v.awaitsSnapshot() || snapshotUnknown {
+	if v.awaitsSnapshot() || snapshotUnknown || v.workerReboots() {
 		return false
 	}
-	return !slices.ContainsFunc(v.outdated(), func(m *model.Machine) bool {
+	return !slices.ContainsFunc(append(v.outdated(), v.toReboot()...), func(m *model.Machine) bool {
 		return m.Change != nil && m.Change.State != model.ChangeSucceeded
 	})
 }

@@ -60,7 +60,7 @@ func (v *view) acceptsJoin() bool {
 }
 
 func (v *view) nothingToChange() bool {
-	return len(v.staying) == v.ControlPlane.Replicas && len(v.outdated()) == 0
+	return len(v.staying) == v.ControlPlane.Replicas && !v.hasRolloutWork()
 }
 
 // unhealthyWait says what is wrong with a server. The second result is false if the server is healthy.

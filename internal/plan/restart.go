@@ -82,6 +82,9 @@ func (v *view) toChange() []*model.Machine {
 	if v.allowed.worksOn == forRotation {
 		return v.due()
 	}
+	if due := v.toReboot(); len(due) > 0 {
+		return due
+	}
 	if v.ControlPlane.InPlace == model.InPlaceNever {
 		return nil
 	}
@@ -109,7 +112,7 @@ func (v *view) compareRestarts(a, b *model.Machine) int {
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), a.Created.Compare(b.Created), cmp.Compare(a.Name, b.Name))
 }
 
-// RestartOrder returns the names of the Machines that are to be changed in place, in order.
+// RestartOrder returns the names of the Machines that are to be changed in place or to reboot, in order.
 // The order can change with the leader and with the health of the servers.
 func RestartOrder(s model.Observation) []string {
 	v := newView(&s)
@@ -118,6 +121,9 @@ func RestartOrder(s model.Observation) []string {
 		if v.changesInPlace(m) {
 			out = append(out, m.Name)
 		}
+	}
+	for _, m := range slices.SortedFunc(slices.Values(v.toReboot()), v.compareRestarts) {
+		out = append(out, m.Name)
 	}
 	return out
 }

@@ -9,13 +9,13 @@ const RestartServer = "restart_server"
 var restartServer = Rule{
 	Name:     RestartServer,
 	Activity: Restarting,
-	Why:      "RKE2 reads its version and its configuration only when the service starts.",
-	Next:     "the host applies the change, restarts RKE2 and reports the result",
+	Why:      "RKE2 reads its version and its configuration only when the service starts, and a host gets a new kernel only when it boots.",
+	Next:     "the host applies the change, restarts RKE2 or reboots, and reports the result",
 	Options:  []string{noAction},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {
-			return do(model.RestartServer{Machine: m.Name})
+			return do(model.RestartServer{Machine: m.Name, Reboots: m.Change.Reboots})
 		}
 		return pass()
 	},

@@ -14,10 +14,15 @@ func RestoreProblem(s model.Observation) (model.Wait, bool) {
 	if s.Restore == nil || s.Restore.Started {
 		return model.Wait{}, false
 	}
-	d := DecideWith([]Rule{respectPause, deleteWholeControlPlane, refuseNeedlessRestore, verifyDataBeforeRestore, removePreviousServersBeforeRestore}, s)
+	d := DecideWith([]Rule{
+		respectPause, deleteWholeControlPlane, refuseNeedlessRestore, refuseImpossibleRestoreOnHost,
+		verifyDataBeforeRestore, removePreviousServersBeforeRestore,
+	}, s)
 	v := newView(&s)
 	var w model.Wait
-	switch _, refused := d.Action.(model.RefuseRestore); {
+	switch refusal, refused := d.Action.(model.RefuseRestore); {
+	case refused && s.Restore.OnHost:
+		w = v.restoreWait(refusal.Why, "delete the RKE2Restore")
 	case d.Rule == deleteWholeControlPlane.Name:
 		w = v.restoreWait("the control plane is being deleted", "create the Cluster again after its deletion")
 	case refused:
@@ -60,12 +65,12 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 			return w.Because(model.CauseHold, model.RemedyResume), true
 		}
 	}
-	if w, blocked := v.cannotCreateRestored(); blocked {
-		w.NeedsOperator = true
-		return w.Because(model.CausePrerequisite, model.RemedyCorrectBlocker), true
+	lacksServer := v.lacksNewServer
+	if r.OnHost {
+		lacksServer = v.lacksOnlyServer
 	}
-	if data := v.Cluster.BootstrapData; !data.Known {
-		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
+	if w, blocked := lacksServer(); blocked {
+		return w, true
 	}
 	switch writes := r.Writes; {
 	case writes == nil:
@@ -79,6 +84,18 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 	if r.Survivors != nil && !r.Survivors.Known {
 		return v.restoreWait("it is unknown whether an etcd member has newer data than the copy: "+r.Survivors.Reason,
 			"correct what the message names, or delete the RKE2Restore"), true
+	}
+	return model.Wait{}, false
+}
+
+// lacksNewServer returns what would prevent the server that starts with the restored data.
+func (v *view) lacksNewServer() (model.Wait, bool) {
+	if w, blocked := v.cannotCreateRestored(); blocked {
+		w.NeedsOperator = true
+		return w.Because(model.CausePrerequisite, model.RemedyCorrectBlocker), true
+	}
+	if data := v.Cluster.BootstrapData; !data.Known {
+		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
 	}
 	return model.Wait{}, false
 }

@@ -34,7 +34,8 @@ func (v *view) lacksSlot() bool {
 // restart that was announced has already begun, and the change of an unhealthy server is a repair. Earlier rules finish
 // a replacement and make all other repairs.
 func (v *view) needsWindowOrSlot() bool {
-	return v.lacksWindowOrSlot() && v.announced() == nil && !v.repairsByChange()
+	hasBegun := v.announced() != nil || v.workerReboots()
+	return v.lacksWindowOrSlot() && !hasBegun && !v.repairsByChange()
 }
 
 // repairsByChange reports whether an outdated server is unhealthy, and is the next to restart or to leave.
@@ -49,6 +50,9 @@ func (v *view) isNextServerReady() bool {
 	if next := v.toChange(); len(next) > 0 {
 		_, unsafe := v.cannotRestart(slices.MinFunc(next, v.compareRestarts))
 		return !unsafe && v.restarting == nil
+	}
+	if v.rebootsWorkers() {
+		return v.WorkerRestarts.Reboots.Next != ""
 	}
 	d, _ := v.replaceOutdated()
 	return d.Action != nil

@@ -16,7 +16,7 @@ var verifyDataBeforeRestore = Rule{
 	Activity: Restoring,
 	Patience: transferPatience,
 	Why:      "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
-	Next:     "all servers are deleted, and a new server starts with the restored data",
+	Next:     afterConfirmation,
 	Options: []string{
 		"before the start, delete the RKE2Restore to cancel the restore or to choose other data: spec.source is immutable",
 		"after the start, " + supersede,
@@ -25,7 +25,7 @@ var verifyDataBeforeRestore = Rule{
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
-		if r == nil || v.restoredServer() != nil {
+		if r == nil || v.restoredServer() != nil || (r.OnHost && r.Started) {
 			return pass()
 		}
 		correct, await := "correct what the message names, or delete the RKE2Restore", "wait until Drover has verified the data"
@@ -55,6 +55,8 @@ var verifyDataBeforeRestore = Rule{
 		return wait(w.Because(model.CauseWork, remedies...))
 	},
 }
+
+const afterConfirmation = "all servers are deleted, and a new server starts with the restored data; without a bucket, the only server restores the data itself"
 
 // supersede is the way out of a started restore. The deletion of its RKE2Restore ends nothing.
 const supersede = "if the restore can't finish, create another RKE2Restore, which supersedes this one"

@@ -56,7 +56,7 @@ func (v *view) needsHealth() bool {
 	if v.mayReleaseSlot() {
 		return true
 	}
-	spreadsChange := len(v.outdated()) > 0 && !v.ControlPlane.HealthPolicy.Waived
+	spreadsChange := v.hasRolloutWork() && !v.workerReboots() && !v.ControlPlane.HealthPolicy.Waived
 	return spreadsChange && !v.isResting() && v.reverted() == nil
 }
 

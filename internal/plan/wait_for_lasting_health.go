@@ -45,7 +45,9 @@ func RequiredHealth(s model.Observation) time.Duration { return newView(&s).requ
 // requiredHealth returns the minimum of HealthyFor for the next step.
 func (v *view) requiredHealth() time.Duration {
 	policy := v.ControlPlane.HealthPolicy
-	afterChange := policy.AfterChange || slices.ContainsFunc(v.staying, (*model.Machine).UpToDate)
+	afterChange := policy.AfterChange || slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
+		return m.UpToDate() && (!m.RebootDue || len(v.outdated()) > 0)
+	})
 	switch {
 	case v.mayReleaseSlot():
 		return policy.BeforeRelease

@@ -23,11 +23,17 @@ var waitForRestart = Rule{
 		if m == nil || m.Change.Overdue {
 			return pass()
 		}
+		if m.Change.Late && m.Change.Reboots {
+			return wait(v.hasNotReturned(m))
+		}
 		if m.Change.Late {
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported, although its time for a healthy RKE2 has passed%s", m.Name, hostSays(m)),
 				"check the host: journalctl -u drover-task -u rke2-server ("+model.Manual+"operate/in-place-fails.md)"), model.CauseOverdue, model.RemedyRepairServer))
 		}
 		message := fmt.Sprintf("Machine %s applies the change and restarts RKE2", m.Name)
+		if m.Change.Reboots {
+			message = fmt.Sprintf("the host of Machine %s reboots", m.Name)
+		}
 		if v.isAlone() {
 			message += "; the server is the only one, so the workload API is unreachable for a while"
 		} else {

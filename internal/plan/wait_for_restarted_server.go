@@ -35,7 +35,9 @@ var waitForRestartedServer = Rule{
 			problem = ": " + w.Message
 		}
 		wayOut, remedies := v.wayOut(m)
-		if v.restartOf(m).cause == forRollout {
+		if reboots(m) {
+			wayOut += "; to end the reboots, remove spec.rollout.rebootAfter"
+		} else if v.restartOf(m).cause == forRollout {
 			wayOut = "correct the spec, or " + wayOut
 		}
 		switch {
@@ -47,6 +49,9 @@ var waitForRestartedServer = Rule{
 				Because(model.CauseFailing, model.RemedyCorrectBlocker))
 		case c.State == model.ChangeReverted:
 			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
+		case c.State == model.ChangeFailed && c.Reboots:
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the reboot of Machine %s has failed, and no other host reboots%s", m.Name, hostSays(m)), wayOut),
+				model.CauseFailed, remedies...))
 		case c.State == model.ChangeFailed && v.IsHealthy(m):
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reported the change as failed, and has not found RKE2 healthy since%s", m.Name, hostSays(m)),
 				"Drover asks the host again every minute; repair what the message names, correct the spec, or repeat the restart ("+model.Manual+"operate/in-place-fails.md)"),

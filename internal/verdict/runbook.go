@@ -116,6 +116,13 @@ var subjectRunbooks = map[string]string{
 	plan.StartRestoredServer:                model.RunbookRestoreStuck,
 	plan.DeletePreviousNodes:                model.RunbookRestoreStuck,
 
+	plan.RefuseImpossibleRestoreOnHost: model.RunbookWithoutBucket,
+	plan.RestoreOnHost:                 model.RunbookWithoutBucket,
+
+	plan.RequireQuorumForReboot:    model.RunbookReboot,
+	plan.RebootWorkersAfterServers: model.RunbookReboot,
+	plan.RenewWorkerCertificates:   model.RunbookReboot,
+
 	plan.RefuseImpossibleRotation:     model.RunbookRotationStuck,
 	plan.StartRotationWhenSettled:     model.RunbookRotationStuck,
 	plan.PrepareRotationOnAllServers:  model.RunbookRotationStuck,
@@ -123,6 +130,7 @@ var subjectRunbooks = map[string]string{
 	plan.RestartAllServersForRotation: model.RunbookRotationStuck,
 	plan.RestartWorkersOneAtATime:     model.RunbookRotationStuck,
 
+	plan.RollBackOnlySingleServer:   model.RunbookInPlaceFails,
 	plan.RequireChangeInPlace:       model.RunbookInPlaceFails,
 	plan.NeverRepeatRevertedChange:  model.RunbookInPlaceFails,
 	plan.PrepareChangeBeforeRestart: model.RunbookInPlaceFails,

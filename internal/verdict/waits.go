@@ -38,7 +38,7 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 			c.left = j.left(w)
 		case model.CauseWork, model.CauseOverdue, model.CauseFailing, model.CauseFailed:
 			c.subject = taskOf(w)
-			c.patience = cmp.Or(plan.Of(w.Rule).Patience, j.defaultPatience(w))
+			c.patience = j.patienceForWork(w)
 		case model.CauseHealth:
 			out = append(out, j.forHealth(c)...)
 			continue
@@ -51,6 +51,14 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 		out = append(out, c)
 	}
 	return out
+}
+
+// patienceForWork returns the limit of a task. A host that restarts has a limit in the spec, which the planner reports.
+func (j *judge) patienceForWork(w *model.Wait) time.Duration {
+	if w.Rule == plan.RebootWorkersAfterServers || w.Rule == plan.RestoreOnHost {
+		return RestartPatience
+	}
+	return cmp.Or(plan.Of(w.Rule).Patience, j.defaultPatience(w))
 }
 
 // defaultPatience returns the limit of a step whose rule has none, zero if the step does not decide.

@@ -142,10 +142,13 @@ func expiryIn(annotations map[string]string) (time.Time, bool) {
 	return at, err == nil
 }
 
-// OutdatedAt returns the next time after now at which a Machine becomes outdated
+// OutdatedAt returns the next time after now at which a Machine becomes outdated or has to reboot
 // without a change of the spec, zero if there is none.
 func OutdatedAt(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, now time.Time) time.Time {
 	var first time.Time
+	if at := RebootAt(cp, m); at.After(now) {
+		first = at
+	}
 	for _, d := range dues(cp, m, config) {
 		if d.at.After(now) && (first.IsZero() || d.at.Before(first)) {
 			first = d.at

@@ -4,7 +4,7 @@ import (
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
-// Restart is what a restart of RKE2 rotates. A Restart contains no secrets.
+// Restart is what a restart of RKE2 does beside a change of the spec. A Restart contains no secrets.
 type Restart struct {
 	// Mark identifies the round of a rotation, as in controlplanev1.RotatedAnnotation. Mark is empty in a rollout.
 	Mark string `json:"mark,omitzero"`
@@ -13,12 +13,23 @@ type Restart struct {
 	Keys         hostchange.Keys `json:"keys,omitzero"`
 	// TokenHash is the hash of the kept token that the node gets, empty for none.
 	TokenHash string `json:"tokenHash,omitzero"`
+	// Reboot is the request for which the host reboots, as RebootRequest returns it. Empty for none.
+	Reboot string `json:"reboot,omitzero"`
+	// Restore is the name of the restore whose data the host gets, and Snapshot the path of these data on the host.
+	Restore  string `json:"restore,omitzero"`
+	Snapshot string `json:"snapshot,omitzero"`
 }
 
 // OnlyRestarts reports whether RKE2 restarts with the release and the configuration that the node has.
 func OnlyRestarts(from, to State) bool {
-	if to.Restart.Mark != "" {
-		return true // a rotation
+	if to.Restart.Mark != "" || to.Restart.Reboot != "" {
+		return true
+	}
+	if to.Restart.Restore != "" {
+		return from.Version == to.Version
 	}
 	return to.Restart.Certificates && from.Digest() == to.Digest()
 }
+
+// isRequested reports whether the restart has a request of its own, which the spec of the node does not describe.
+func (r Restart) isRequested() bool { return r.Mark != "" || r.Reboot != "" || r.Restore != "" }

@@ -38,3 +38,18 @@ func ConfiguredName(m *clusterv1.Machine) string {
 	}
 	return m.Name
 }
+
+// KeepsSnapshotsOnHost reports whether the snapshots of a control plane are those on the disk of its only server.
+func KeepsSnapshotsOnHost(cp *controlplanev1.RKE2ControlPlane) bool {
+	return cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil && hasOneMember(cp)
+}
+
+// RestoresOnFailure reports whether a host may replace the data of the cluster after a failed change.
+func RestoresOnFailure(cp *controlplanev1.RKE2ControlPlane) bool {
+	return cp.Spec.Rollout.InPlace.RestoreOnFailure && hasOneMember(cp)
+}
+
+// hasOneMember reports whether the spec asks for a single server with embedded etcd.
+func hasOneMember(cp *controlplanev1.RKE2ControlPlane) bool {
+	return cp.Spec.ReplicasOrDefault() == 1 && cp.Spec.ServerConfig.ExternalDatastoreSecret == nil
+}

@@ -20,7 +20,7 @@ type State struct {
 	Server controlplanev1.RKE2ServerConfig `json:"server,omitzero"`
 	// Endpoint is a host that the change into this state adds to the certificates of a server, empty for none.
 	Endpoint string `json:"endpoint,omitzero"`
-	// Restart is what the restart into this state rotates.
+	// Restart is what the restart into this state does.
 	Restart Restart `json:"restart,omitzero"`
 }
 
@@ -28,7 +28,7 @@ type State struct {
 // Neither does a renewal of certificates in a rollout, which can become due while a change is in progress.
 func (s State) Digest() string {
 	parts := []any{s.Version, s.tree()}
-	if s.Restart.Mark != "" {
+	if s.Restart.isRequested() {
 		parts = append(parts, s.Restart)
 	}
 	if s.Endpoint != "" {

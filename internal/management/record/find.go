@@ -51,6 +51,11 @@ func (o *Operation) Phase() Phase {
 // Is reports whether there is an operation of a kind. o may be nil.
 func (o *Operation) Is(k Kind) bool { return o != nil && o.Kind == k }
 
+// RestoresOnHost reports whether there is a restore whose verified data are on the host of the only server. o may be nil.
+func (o *Operation) RestoresOnHost() bool {
+	return o.Is(Restores) && o.Record != nil && o.Record.HostPath != ""
+}
+
 // Source returns the Source of the request, or of the record if the object was deleted.
 func (o *Operation) Source() string {
 	if o.Request.Source == "" && o.Record != nil {

@@ -92,6 +92,9 @@ type Confirmation struct {
 type Data struct {
 	// Copy is the name of the prepared copy in the bucket, empty after its deletion.
 	Copy string `json:"copy"`
+	// HostPath is the path of the copy on the host of the only server, which restores the data itself. Empty for a copy in
+	// the bucket.
+	HostPath string `json:"hostPath,omitzero"`
 	// TakenAt is the time of the data in whole seconds.
 	TakenAt time.Time `json:"takenAt"`
 	// SizeBytes is the size of the data, Revision the latest revision of the data.

@@ -68,6 +68,9 @@ func restoreRequest(r *controlplanev1.RKE2Restore) Request {
 	out.shown = &Record{Cluster: out.Cluster, Source: out.Source, Request: r.UID, Data: Data{
 		Copy: s.Copy, TakenAt: s.TakenAt.UTC(), SizeBytes: s.SizeBytes, Revision: s.Revision, Version: s.Version, OtherCluster: s.OtherCluster, NewerSnapshot: s.NewerSnapshot,
 	}}
+	if s.OnHost {
+		out.shown.HostPath = "(not in the status)"
+	}
 	switch c := cmp.Or(conditions.Get(r, controlplanev1.RestoreCompletedCondition), &metav1.Condition{}); {
 	case c.Status == metav1.ConditionTrue:
 		out.shown.Phase = Completed

@@ -60,6 +60,15 @@ var afterSwitch = Rules{
 		decide: do(ForgetHost),
 	},
 	{
+		Name: "drop_withdrawn_restart",
+		Why:  "Until you withdraw the request or leave out the worker, a host that does not return stops all further reboots.",
+		when: func(f *Facts) bool {
+			isLost := f.at(model.StepSwitch, model.ChangeRunning) && f.Attempt.Overdue
+			return f.Cause == Rollout && isLost && f.Update.Superseded
+		},
+		decide: do(ForgetHost),
+	},
+	{
 		Name: "allow_remediation",
 		Why:  "A worker that does not come back from an update needs a replacement.",
 		when: func(f *Facts) bool {

@@ -15,6 +15,8 @@ const (
 	Update Cause = iota
 	// Rotation is a restart for an RKE2Rotation. The record is in that of the rotation, because a Node may have no Machine.
 	Rotation
+	// Rollout is a reboot or a renewal of certificates that the control plane asks for. The record is on the Machine.
+	Rollout
 )
 
 // Facts are what the next step of one worker depends on. Each text is a reason for a message, and is empty if the fact
@@ -31,14 +33,15 @@ type Facts struct {
 
 	// Frozen is why the Machine must not be written.
 	Frozen string
-	// Rival is why the host belongs to the other cause.
+	// Rival is why the host belongs to another cause.
 	Rival string
 	// Unfit is why the host must not restart now.
 	Unfit string
 	// Unproven is what the Node lacks after the restart.
 	Unproven string
 
-	// Update and Rotation are empty for the other cause.
+	// Update is empty for a Rotation, and Rotation for the other causes. For a Rollout, the control plane stands for the
+	// MachineDeployment, and the mode is Require.
 	Update   UpdateFacts
 	Rotation RotationFacts
 }
@@ -79,7 +82,7 @@ func (f *Facts) isUndesired() bool {
 	u := f.Update
 	needless := !f.Attempt.Desired || u.HasSpec || u.Superseded
 	forbidden := u.Problem != "" || u.Mode == model.InPlaceNever
-	return f.Cause == Update && (needless || forbidden)
+	return f.Cause != Rotation && (needless || forbidden)
 }
 
 // mayPrepare reports whether the next step of an update is its preparation, which does not affect the worker.

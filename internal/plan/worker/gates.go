@@ -46,7 +46,7 @@ var gates = Rules{
 	{
 		Name:   "complete_update",
 		Why:    "Cluster API moves no Machine whose update has not ended, also if the MachineDeployment is set back.",
-		when:   func(f *Facts) bool { return f.Update.HasSpec || f.Update.Superseded },
+		when:   func(f *Facts) bool { return f.Cause == Update && (f.Update.HasSpec || f.Update.Superseded) },
 		decide: do(Complete),
 	},
 	{
@@ -116,7 +116,7 @@ func hold(f *Facts, blocker Blocker, why string) Decision {
 	switch step := f.Attempt.Step; {
 	case f.Cause == Rotation && step == model.StepAnnounce:
 		return Decision{Step: AskHost} // the restart itself may be the reason
-	case f.Cause == Rotation && step == model.StepPrepare, step == model.StepAnnounce, step == model.StepDrain:
+	case f.Cause != Update && step == model.StepPrepare, step == model.StepAnnounce, step == model.StepDrain:
 		return Decision{Step: Drop}
 	default:
 		return wait(blocker, why)

@@ -10,8 +10,8 @@ import (
 var towardsSwitch = Rules{
 	{
 		Name:   "offer_worker_to_planner",
-		Why:    "Only the planner begins a restart for a rotation, so that one worker restarts at a time.",
-		when:   func(f *Facts) bool { return f.Cause == Rotation && f.Attempt.Step == "" },
+		Why:    "Only the planner begins a restart for a rotation or a rollout, so that one worker restarts at a time.",
+		when:   func(f *Facts) bool { return f.Cause != Update && f.Attempt.Step == "" },
 		decide: do(Offer),
 	},
 	{

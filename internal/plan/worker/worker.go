@@ -1,5 +1,5 @@
-// Package worker decides the next step of the restart of one worker, for a change in place and for a rotation.
-// The package is pure. Cluster API chooses the worker of an update, and the planner that of a rotation.
+// Package worker decides the next step of the restart of one worker, for a change in place, a rotation, a reboot
+// or new certificates. The package is pure. Cluster API chooses the worker of an update, and the planner all others.
 //
 // A pass reads the Facts, and carries out one Step after the other until a Step ends the pass.
 package worker
@@ -22,7 +22,7 @@ const (
 // Step is what Drover does next.
 type Step string
 
-// The steps of both causes.
+// The steps of all causes.
 const (
 	// Wait does nothing.
 	Wait Step = "Wait"
@@ -42,7 +42,7 @@ const (
 	GiveUp Step = "GiveUp"
 )
 
-// The steps of an update.
+// The steps of an update. A rollout has Drain and ForgetHost too.
 const (
 	// Drain records that the drain begins.
 	Drain Step = "Drain"
@@ -56,7 +56,7 @@ const (
 	Replace Step = "Replace"
 )
 
-// The steps of a rotation.
+// The steps of a rotation. A rollout has Offer too.
 const (
 	// Offer does nothing. The planner may begin the restart of the worker.
 	Offer Step = "Offer"

@@ -1,0 +1,72 @@
+package desired
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// RebootRequest returns spec.rollout.rebootAfter as a text, empty if the field is not set.
+func RebootRequest(cp *controlplanev1.RKE2ControlPlane) string {
+	if at := cp.Spec.Rollout.RebootAfter; !at.IsZero() {
+		return at.UTC().Format(time.RFC3339)
+	}
+	return ""
+}
+
+// RebootAt returns from when the host of a Machine has to reboot, zero if the host need not. Whether a host has booted
+// since that time by itself, only the host can tell.
+func RebootAt(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) time.Time {
+	at := cp.Spec.Rollout.RebootAfter.Time
+	done, _ := time.Parse(time.RFC3339, m.Annotations[controlplanev1.RebootedAfterAnnotation])
+	if at.IsZero() || !controlplanev1.CreatedAt(m).Before(at) || !done.Before(at) {
+		return time.Time{}
+	}
+	return at
+}
+
+// IsRebootDue reports whether the host of a Machine has to reboot now.
+func IsRebootDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, now time.Time) bool {
+	at := RebootAt(cp, m)
+	return !at.IsZero() && !at.After(now)
+}
+
+// IsWorker reports whether a Machine is a worker that stays, and has an RKE2Config of its own.
+func IsWorker(m *clusterv1.Machine) bool {
+	_, isServer := m.Labels[clusterv1.MachineControlPlaneLabel]
+	ref := m.Spec.Bootstrap.ConfigRef
+	runsRKE2 := ref.APIGroup == bootstrapv1.GroupVersion.Group && ref.Kind == "RKE2Config"
+	return !isServer && runsRKE2 && m.DeletionTimestamp.IsZero()
+}
+
+// IsLeftOut reports whether a worker neither reboots nor renews its certificates.
+func IsLeftOut(m *clusterv1.Machine) bool {
+	_, skipped := m.Annotations[controlplanev1.SkipRestartAnnotation]
+	info := m.Status.NodeInfo
+	return skipped || (info != nil && info.OperatingSystem == string(corev1.Windows))
+}
+
+// RenewsWorkers reports whether the spec asks for the restart of workers whose certificates are due.
+func RenewsWorkers(cp *controlplanev1.RKE2ControlPlane) bool {
+	return cp.Spec.Rollout.Before.CertificatesExpiryDays != nil && cp.Spec.Rollout.InPlace.Mode.Enabled()
+}
+
+// IsWorkerRenewalDue reports whether a worker has to restart for new certificates. If these live shorter than
+// certificatesExpiryDays, the worker restarts once more in their last days, and not endlessly.
+func IsWorkerRenewalDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, now time.Time) bool {
+	expiry, known := WorkerCertificatesExpiry(m)
+	if !known || !RenewsWorkers(cp) {
+		return false
+	}
+	renewedAt, _ := CertificatesRenewedAt(m)
+	for _, days := range []int{int(*cp.Spec.Rollout.Before.CertificatesExpiryDays), lastRenewalDays} {
+		if at := expiry.AddDate(0, 0, -days); !at.After(now) && renewedAt.Before(at.Add(-issueDelay)) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,86 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// RebootWorkersAfterServers is the name of the rule that waits for workers.
+const RebootWorkersAfterServers = "reboot_workers_after_servers"
+
+// rebootWorkersAfterServers comes after all rules for servers, and after the gates of a rollout.
+var rebootWorkersAfterServers = Rule{
+	Name:     RebootWorkersAfterServers,
+	Activity: RollingOut,
+	Patience: stepPatience,
+	Why:      "Only a host that returns proves that the next one may reboot. A worker needs the servers for its drain and its start.",
+	Next:     "the next worker is drained and reboots, or restarts for new certificates",
+	Options: []string{
+		"if the worker has failed, repair the worker, or delete its Machine",
+		"to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-restart to its Machine",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		switch workers := v.WorkerRestarts; {
+		case workers.IsBusy():
+			return wait(v.workerWait(workers.Current))
+		case v.rebootsWorkers() && workers.Reboots.Next != "":
+			return do(model.PrepareWorker{Machine: workers.Reboots.Next, Reboots: true})
+		case v.rebootsWorkers():
+			return wait(v.workerWait(workers.Reboots.Blocked))
+		case workers.Renewals.Left == 0, v.allowed.suspendsRollout():
+			return pass()
+		}
+		return v.renewalWaits()
+	},
+}
+
+// renewalWaits returns why renew_worker_certificates has begun no worker.
+func (v *view) renewalWaits() (model.Decision, bool) {
+	if held := v.rolloutHeld(); v.isResting() && len(held) > 0 {
+		return wait(held...)
+	}
+	if v.ControlPlane.ClosedWindow != nil {
+		w := v.windowWait()
+		w.Message = "the renewal of the certificates of workers waits for the next maintenance window, which opens on " + v.ControlPlane.ClosedWindow.Opening
+		return wait(w)
+	}
+	if blocked := v.WorkerRestarts.Renewals.Blocked; blocked.Machine != "" {
+		return wait(v.workerWait(blocked))
+	}
+	return pass() // the servers are not healthy, which their conditions show
+}
+
+func (v *view) workerWait(worker model.WorkerWait) model.Wait {
+	what, left := "the reboot", v.WorkerRestarts.Reboots.Left
+	if !v.rebootsWorkers() {
+		what = "the restart"
+		left = v.WorkerRestarts.Renewals.Left
+	}
+	w := model.Wait{
+		Cause: worker.Cause, Recheck: shortly,
+		Message:  fmt.Sprintf("%s of the worker %s waits (workers left: %d): %s", what, worker.Machine, max(left, 1), worker.Message),
+		Blockers: []model.Blocker{{Kind: "Machine", Name: worker.Machine, Unblock: "wait until the worker is healthy again"}},
+	}
+	const leaveOut = "leave out the worker (" + model.Manual + "operate/reboot.md)"
+	switch worker.Cause {
+	case model.CauseWork:
+		return w
+	case model.CauseUnreachable:
+		w.Blockers[0].Unblock = "wait until the workload API responds"
+		return w.Because(worker.Cause, model.RemedyReconnect)
+	case model.CauseDrain:
+		w.Blockers[0].Unblock = "wait until the pods of the Node are evicted"
+		return w.Because(worker.Cause, model.RemedyUnblockDrain)
+	case model.CauseUnhealthy:
+		w.Recheck = later
+		w.Blockers[0].Unblock = "wait until the Node is Ready and not cordoned, or " + leaveOut
+		return w.Because(worker.Cause, model.RemedyRepairWorker)
+	case model.CauseHold:
+		w.Blockers[0].Unblock = "end the pause, or " + leaveOut
+		return forOperator(w, worker.Cause, model.RemedyResume)
+	default:
+		w.Blockers[0].Unblock = "repair the worker, delete its Machine, or " + leaveOut
+		return forOperator(w, worker.Cause, model.RemedyRepairWorker)
+	}
+}
