@@ -42,6 +42,12 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if c.Verb == DeleteNode && r.Observed {
 		return true, "" // a replay does not follow the Nodes without a Machine
 	}
+	if c.Verb == PrepareWorker && r.Observed {
+		return true, "" // nor the workers
+	}
+	if c.Verb == PrepareChange && r.Observed {
+		w.Servers[on].RebootDue = c.Purpose == ForReboot // nor the request for a reboot
+	}
 	out := w.carryOut(c, on, to)
 	if !out.done {
 		return false, ""
@@ -96,6 +102,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.releasePreTerminate(on)
 	case DropHooks:
 		return w.dropHooks(on)
+	case PrepareWorker:
+		return w.prepareWorker(c.Purpose)
 	case DeleteNode:
 		return w.deleteNode()
 	case BlockJoins:
@@ -176,6 +184,9 @@ func (w *World) deleteMachine(on int) outcome {
 	}
 	if w.mayComeBack(s) && !w.WholeDeleted {
 		out.breach = "I17: a server that may come back is deleted without a request"
+	}
+	if w.Operation.OnHost {
+		out.breach = "I42: a restore without a bucket deletes a server"
 	}
 	s.Machine = Deleting
 	return out

@@ -59,6 +59,8 @@ const (
 	// DoubtfulData: the data belong to another cluster, or the bucket has newer data than
 	// the member.
 	DoubtfulData
+	// HostRestoreRequest: a user requests a restore of a cluster without a bucket.
+	HostRestoreRequest
 	// EtcdReset: a user resets etcd on one server by hand, and lets the others join
 	// again.
 	EtcdReset

@@ -32,6 +32,22 @@ const (
 	Ended
 )
 
+// Purpose is what a restart does.
+type Purpose uint8
+
+// The purposes.
+const (
+	// ForChange brings the spec or a rotation to the host.
+	ForChange Purpose = iota
+	// ForChangeOrRollback is ForChange with a host that restores its snapshot after a failure.
+	ForChangeOrRollback
+	ForReboot
+	ForRestore
+)
+
+// isRequested reports whether the restart does not depend on the spec of the server.
+func (p Purpose) isRequested() bool { return p == ForReboot || p == ForRestore }
+
 // Task is how far the host is with a restart. Drover does not see the Task.
 type Task uint8
 
@@ -54,6 +70,7 @@ const (
 
 // forgetRecord clears what ends with the Record.
 func (s *Server) forgetRecord() {
+	s.Purpose = ForChange
 	s.Undesired = false
 	s.Overdue = false
 	s.RemediationAllowed = false
@@ -165,6 +182,9 @@ func (s *Server) normalizeChange() {
 	}
 	if !s.Outdated || s.Machine != Staying {
 		s.NeedsReplacement = false
+	}
+	if s.Machine != Staying {
+		s.RebootDue = false
 	}
 }
 

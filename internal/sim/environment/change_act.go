@@ -12,9 +12,12 @@ func (w *World) change(c Choice, on int) outcome {
 	case c.Verb == PrepareChange && !record.restarting():
 		s.forgetRecord()
 		s.Record = Preparing
+		s.Purpose = c.Purpose
 		s.OtherDefect = w.Defect
-		if s.RestartDue {
+		if s.RestartDue || c.Purpose.isRequested() {
 			s.OtherDefect = s.Defect
+		} else if w.RestoreOnFailure && w.Replicas == 1 {
+			s.Purpose = ForChangeOrRollback
 		}
 	case c.Verb == AnnounceRestart && record != NoRecord && record < Announced:
 		out.breach = w.gateBreach(on)
@@ -28,6 +31,9 @@ func (w *World) change(c Choice, on int) outcome {
 		s.Task = TaskPending
 	case c.Verb == AllowRemediation && record.restarting():
 		s.RemediationAllowed = true
+		if s.Purpose == ForReboot {
+			out.breach = replacedForReboot
+		}
 	case c.Verb == EndChange && record != NoRecord:
 		return w.endChange(s, c.Outcome)
 	default:
@@ -39,6 +45,7 @@ func (w *World) change(c Choice, on int) outcome {
 func (w *World) endChange(s *Server, how model.Outcome) outcome {
 	out := outcome{done: true}
 	repeats := s.restartsForRotation() && s.Record == SwitchFailed // the server has to restart again
+	succeeded := s.Record == SwitchSucceeded
 	if s.Machine == Staying && s.Record.restarting() {
 		if !w.Quorum() {
 			return outcome{}
@@ -48,7 +55,7 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 			out.breach = "I27: a change ends, and the Machine does not show what its host runs"
 		}
 		isDesiredInPlace := !s.Undesired && !s.NeedsReplacement && !s.RestartDue
-		if how == model.Applied && s.Record == SwitchFailed && isDesiredInPlace {
+		if how == model.Applied && s.Record == SwitchFailed && isDesiredInPlace && !w.Operation.OnHost {
 			out.breach = "I28: a change that the host reports as failed counts as applied"
 		}
 		s.Excluded = Included
@@ -62,6 +69,8 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		s.Record = Ended
 		s.Overdue = false
 		s.RemediationAllowed = false
+	case s.Purpose.isRequested():
+		s.RebootDue = s.RebootDue && (s.Purpose != ForReboot || !succeeded)
 	case how == model.Applied && s.restartsForRotation():
 		s.RestartDue = repeats
 	case how == model.Applied:
@@ -82,6 +91,10 @@ func (w *World) gateBreach(on int) string {
 	isAllowed := w.InPlace != Never && !w.Held
 	isDesiredInPlace := !s.Undesired && s.Machine == Staying && !s.NeedsReplacement
 	switch {
+	case s.Purpose == ForReboot:
+		return w.rebootGateBreach(s)
+	case s.Purpose == ForRestore:
+		return w.hostRestoreBreach(s)
 	case s.RestartDue:
 		return w.rotationGateBreach(s)
 	case !isAllowed || !isDesiredInPlace:
@@ -126,11 +139,15 @@ func (w *World) restartBreach(on int) string {
 		costsQuorum = staying > 1 && n == 0
 	}
 	switch {
+	case w.resetBreach(s) != "":
+		return w.resetBreach(s)
 	case costsQuorum && !w.acceptsOutage():
 		return "I26: a restart costs the quorum"
 	case staying > 1 && s.Node == Ready && s.Excluded != Settled:
 		return "I14: a server restarts before load balancers have removed it"
-	case w.MinorChange && s.Record != Evicted && !s.RestartDue:
+	case s.Purpose == ForReboot && s.Record != Evicted:
+		return "I41: a host reboots before the drain"
+	case w.MinorChange && s.Record != Evicted && !s.RestartDue && s.Purpose != ForRestore:
 		return "I27: the minor version changes before the drain"
 	case machines > 1 && s.Leader && w.response(s) == Responds:
 		return "I5: the leader restarts without a move of the leadership"
@@ -185,6 +202,9 @@ func (w *World) replacedBreach(deleted Server) string {
 	if w.WholeDeleted || deleted.Host == Deleted {
 		return ""
 	}
+	if deleted.Record.switched() && deleted.Purpose == ForReboot {
+		return replacedForReboot
+	}
 	if deleted.Record.switched() && !deleted.Overdue {
 		return "I17: a server is deleted while its restart explains its state"
 	}
@@ -236,6 +256,12 @@ func (w *World) awaitsReplacement() bool {
 		if w.needsReplacement(s) {
 			rest.Servers[i].Outdated = false
 		}
+	}
+	if rest.Servers != w.Servers { // reboots wait for the change
+		for i := range rest.Servers {
+			rest.Servers[i].RebootDue = false
+		}
+		rest.Worker = NoWorkerDue
 	}
 	return rest.Servers != w.Servers && rest.AtGoal()
 }

@@ -57,8 +57,9 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 			out = add(out, HostConfirms, n)
 		}
 		unhealthy := !works || s.ComponentFailed
-		final := w.MinorChange || s.RestartDue // no host reverts a rotation
-		if r.Observed || (unhealthy && !final) {
+		final := w.cannotRevert(s)
+		// Restored data may be the cause of a failure that a World does not contain.
+		if r.Observed || s.Purpose == ForRestore || (unhealthy && !final) {
 			out = add(out, HostReverts, n)
 		}
 		if r.Observed || (unhealthy && final) {
@@ -67,6 +68,18 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 	default:
 	}
 	return out
+}
+
+// cannotRevert reports whether a host keeps its new state after a failure. No host reverts a rotation or a reboot.
+func (w *World) cannotRevert(s Server) bool {
+	switch s.Purpose {
+	case ForReboot:
+		return true
+	case ForRestore, ForChangeOrRollback:
+		return false
+	default:
+		return w.MinorChange || s.RestartDue
+	}
 }
 
 // changeFaults appends what may go wrong with a change. A replay has no limit for these faults.
@@ -89,7 +102,7 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 		out = add(out, PrepareFails, n)
 	}
 	checksHealth := s.Task == TaskChecking && s.Host == Up
-	changesMinor := w.MinorChange && !s.RestartDue
+	changesMinor := w.cannotRevert(s) && !s.RestartDue
 	if checksHealth && changesMinor && !r.Observed {
 		out = add(out, HostSeesMore, n)
 	}
@@ -116,6 +129,7 @@ func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 	if w.WholeDeleted || r.Observed {
 		return out
 	}
+	out = dueWorkerSteps(out, w)
 	if w.InPlace != Never && w.FaultsLeft.allows(Hold) && !w.Held {
 		out = add(out, UserHolds, -1)
 	}
@@ -124,6 +138,9 @@ func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 		out = add(add(out, UserForbidsInPlace, -1), UserSwapsMode, -1)
 	}
 	for i, s := range &w.Servers {
+		if s.isLostInReboot() {
+			out = add(out, UserDeletesStuck, int8(i))
+		}
 		changesInPlace := w.InPlace != Never || s.Record.switched()
 		if s.Exists() && w.Defect == NoDefect && changesInPlace {
 			out = repairSteps(out, w, int8(i))

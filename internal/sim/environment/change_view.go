@@ -34,6 +34,7 @@ func (v *View) change(s *Server, m *model.Machine) {
 	if s.NeedsReplacement && v.InPlace != Never {
 		m.ReplacementReasons = replacementReason
 	}
+	m.RebootDue = s.RebootDue
 	record := s.Record
 	if record == NoRecord {
 		return
@@ -44,6 +45,13 @@ func (v *View) change(s *Server, m *model.Machine) {
 	if s.restartsForRotation() {
 		c.Desired = true
 		c.NeedsDrain = false
+	}
+	c.Reboots = s.Purpose == ForReboot
+	c.Restores = s.Purpose == ForRestore
+	c.RestoresOnFailure = s.Purpose == ForChangeOrRollback
+	if s.Purpose.isRequested() {
+		c.Desired = !s.Undesired && (c.Restores || s.RebootDue)
+		c.NeedsDrain = c.Reboots
 	}
 	c.Overdue = s.Overdue && record.switched()
 	c.SkipsRemediation = s.skipsRemediation()
@@ -58,6 +66,7 @@ func (v *View) change(s *Server, m *model.Machine) {
 // addChange adds what the Observation shows of a change in place.
 func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 	out.NeedsReplacement = len(m.ReplacementReasons) > 0
+	out.RebootDue = m.RebootDue
 	c := m.Change
 	if c == nil {
 		return
@@ -68,10 +77,11 @@ func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 			out.Record = ChangeState(record)
 		}
 	}
+	out.Purpose = purposeOf(*c)
 	out.Undesired = !c.Desired
 	out.Overdue = c.Overdue
 	out.RemediationAllowed = m.Restarting() && !c.SkipsRemediation
-	o.View.MinorChange = o.View.MinorChange || c.NeedsDrain
+	o.View.MinorChange = o.View.MinorChange || (c.NeedsDrain && !c.Reboots)
 }
 
 // assumeTask sets the earliest Task that fits the Record.

@@ -47,6 +47,7 @@ const (
 	CompleteRotation
 	MoveVirtualIP
 	DeleteNode
+	PrepareWorker
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -70,6 +71,8 @@ type Choice struct {
 	All bool
 	// Precondition is for RemoveMember.
 	Precondition model.Precondition
+	// Purpose is for PrepareChange and PrepareWorker.
+	Purpose Purpose
 	// Outcome is for EndChange.
 	Outcome model.Outcome
 	// Step and Round are for AdvanceRotation.
@@ -135,7 +138,9 @@ func InstructionOf(a model.Action) Instruction {
 func rolloutInstruction(a model.Action) Instruction {
 	switch a := a.(type) {
 	case model.PrepareChange:
-		return Instruction{Choice: Choice{Verb: PrepareChange}, machine: a.Machine}
+		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: purposeOf(model.Change{Reboots: a.Reboots, Restores: a.Restores})}, machine: a.Machine}
+	case model.PrepareWorker:
+		return Instruction{Choice: Choice{Verb: PrepareWorker, Purpose: purposeOf(model.Change{Reboots: a.Reboots})}}
 	case model.AnnounceRestart:
 		return Instruction{Choice: Choice{Verb: AnnounceRestart}, machine: a.Machine}
 	case model.DrainNode:

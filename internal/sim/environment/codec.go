@@ -90,7 +90,7 @@ func (c *Codec) Covers(words, other []uint64) bool {
 
 // Append appends the Choice. No appended Choice is the beginning of another.
 func (c *Choice) Append(out []byte) []byte {
-	out = append(out, byte(c.Verb), byte(c.Step), c.Round)
+	out = append(out, byte(c.Verb), byte(c.Step), c.Round, byte(c.Purpose))
 	out = append(out, fieldsOf(&c.On)...)
 	out = append(out, fieldsOf(&c.To)...)
 	for _, on := range [...]bool{c.First, c.Restored, c.Previous, c.PreTerminateOnly, c.Remediate, c.All} {

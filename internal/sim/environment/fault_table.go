@@ -85,6 +85,10 @@ var faults = [NumFaults]struct {
 		name: "restores", steps: []Kind{UserRestores, UserRestoresMember},
 		usage: "Maximum number of restores that a user requests",
 	},
+	HostRestoreRequest: {
+		name: "host-restores", steps: []Kind{UserRestoresOnHost},
+		usage: "Maximum number of restores without a bucket that a user requests",
+	},
 	StorageOutage: {
 		name: "storage-outages", steps: []Kind{StorageFails},
 		usage: "Maximum number of times the bucket of a restore is unreachable",

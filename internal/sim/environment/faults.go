@@ -134,7 +134,7 @@ func (w *World) applyFault(st Step) { //nolint:funlen // a table
 		w.WholeDeleted = true
 	case UserPauses:
 		w.Paused = true
-	case UserRestores, UserRestoresMember, UserCancels, UserCancelsRollback, OtherClusterFound, NewerSnapshotFound, CopyDisappears, StorageFails:
+	case UserRestores, UserRestoresMember, UserRestoresOnHost, UserCancels, UserCancelsRollback, OtherClusterFound, NewerSnapshotFound, CopyDisappears, StorageFails:
 		w.applyOperation(st.Kind)
 	case CallFails, CallStopsHalfway, RotationTurnsImpossible, AnswerLost, WorkerFails, UserDeletesRotation, HostReboots:
 		w.applyRotation(st)
@@ -227,7 +227,7 @@ func (s *Server) suffer(k Kind) {
 		s.ComponentFailed = true
 	case SpecMatchesAgain:
 		s.Outdated = false
-		s.Undesired = true
+		s.Undesired = s.Undesired || !s.Purpose.isRequested()
 	case DrainResumes:
 		s.Phase = Draining
 	case LeaderLost:

@@ -105,7 +105,7 @@ func (v *View) gatesBreach(verb Verb) string {
 	if !v.Schedule.Limited && !v.Schedule.SlotTaken && verb != TakeSlot {
 		return ChecksForgotten
 	}
-	isFirst := !v.hasServer(func(s VisibleServer) bool { return !s.Outdated })
+	isFirst := !v.hasServer(func(s VisibleServer) bool { return !s.awaitsRollout() })
 	needsProof := verb == ReleaseSlot || (verb != TakeSlot && !isFirst)
 	if g.Failing || (needsProof && !g.Proven) {
 		return ungated
@@ -125,7 +125,7 @@ func (v *View) DefersUpgrade() bool {
 func (w *World) upgradeBreach(c Choice, on int) string {
 	failsCheck := w.Schedule.Gates.Failing && (c.Verb != Create || w.Surge > 0)
 	mustWait := w.Schedule.lacking() || failsCheck
-	if !w.MinorChange || !mustWait || w.Operation.replacesData() {
+	if !w.MinorChange || !mustWait || w.Operation.active() {
 		return ""
 	}
 	v := Look(w)

@@ -203,7 +203,7 @@ func (s *Server) stoppedByDrover() bool {
 // and does not scale down from two servers to one.
 // The mode Require replaces no server, not even one that needs a replacement.
 func (w *World) AwaitsOperator() bool {
-	if w.awaitsReplacement() {
+	if w.awaitsReplacement() || w.awaitsQuorumForReboot() {
 		return true
 	}
 	if !w.Inaccessible || w.Replicas > 1 || w.WholeDeleted {
@@ -232,7 +232,7 @@ func (w *World) AtGoal() bool {
 		if !s.Exists() {
 			continue
 		}
-		isUpToDate := s.Machine == Staying && !s.Outdated && s.hasBothHooks()
+		isUpToDate := s.Machine == Staying && !s.awaitsRollout() && s.hasBothHooks()
 		if !isUpToDate || !w.fullyHealthy(s) {
 			return false
 		}
@@ -241,7 +241,7 @@ func (w *World) AtGoal() bool {
 		}
 		n++
 	}
-	requestPending := w.Operation.active() || w.Rotation.Subject != NoSubject || w.VersionLowered
+	requestPending := w.Operation.active() || w.Rotation.Subject != NoSubject || w.VersionLowered || w.Worker != NoWorkerDue
 	cleanupPending := w.Placeholder || w.Schedule.SlotTaken || w.PreviousNode != NoPreviousNode
 	if n != int(w.Replicas) || requestPending || cleanupPending {
 		return false

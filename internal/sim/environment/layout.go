@@ -25,6 +25,8 @@ var widths = map[reflect.Type]int{
 	reflect.TypeFor[Mode]():          2,
 	reflect.TypeFor[NodeState]():     2,
 	reflect.TypeFor[OperationKind](): 1,
+	reflect.TypeFor[Purpose]():       2,
+	reflect.TypeFor[DueWorker]():     3,
 	reflect.TypeFor[Phase]():         3,
 	reflect.TypeFor[ChangeState]():   4,
 	reflect.TypeFor[RemovalState]():  2,

@@ -101,14 +101,15 @@ func (w *World) revertSpec() {
 	w.Defect = NoDefect
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		if s.Record != NoRecord && !s.RestartDue {
+		keepsSpec := s.RestartDue || s.Purpose.isRequested()
+		if s.Record != NoRecord && !keepsSpec {
 			s.Undesired = true
 		}
 		switch {
 		case s.MatchedSpec:
 			s.MatchedSpec = false
 			s.Outdated = false
-		case s.Defect != NoDefect && (!s.hasNewState() || s.RestartDue):
+		case s.Defect != NoDefect && (!s.hasNewState() || keepsSpec):
 			w.supersede(s)
 		}
 	}

@@ -38,6 +38,8 @@ type Operation struct {
 	StorageAway bool
 	// PreviousNodes is true while the restored data contain Nodes of previous servers.
 	PreviousNodes bool
+	// OnHost is true for a cluster without a bucket, whose only server restores the data itself.
+	OnHost bool
 	// FromMember is true for a restore of the data of a surviving member.
 	FromMember bool
 	// NewerSnapshot is true if the bucket has a newer snapshot than the data.
@@ -86,7 +88,7 @@ var behaviors = [numOperations]behavior{
 func (o Operation) active() bool { return o.Kind != NoOperation }
 
 // replacesData reports whether the data of the current servers are no longer needed.
-func (o Operation) replacesData() bool { return behaviors[o.Kind].replacesData }
+func (o Operation) replacesData() bool { return behaviors[o.Kind].replacesData && !o.OnHost }
 
 // deletesServers reports whether servers are deleted without the usual order.
 func (o Operation) deletesServers() bool { return o.Stage == Started && o.replacesData() }
@@ -126,6 +128,11 @@ func (w *World) operate(v Verb) outcome {
 
 // normalizeOperation also removes the remains of an operation that is over.
 func (w *World) normalizeOperation() {
+	for i := range w.Servers {
+		if s := &w.Servers[i]; s.Purpose == ForRestore && !w.Operation.OnHost {
+			s.Undesired = true
+		}
+	}
 	if w.Operation.active() && !w.WholeDeleted {
 		*w = behaviors[w.Operation.Kind].normalize(*w)
 		return

@@ -17,6 +17,9 @@ func restoreSteps(out []Step, w World) []Step {
 			out = add(out, UserRestoresMember, -1)
 		}
 	}
+	if w.FaultsLeft.allows(HostRestoreRequest) && !o.active() && w.Initialized {
+		out = add(out, UserRestoresOnHost, -1)
+	}
 	if o.Kind != Restore {
 		return out
 	}
@@ -41,6 +44,9 @@ func restoreSteps(out []Step, w World) []Step {
 func stepsBeforeStart(out []Step, w *World) []Step {
 	o := w.Operation
 	verifies := o.Stage == Unverified && !o.StorageAway
+	if o.OnHost {
+		verifies = verifies && w.apiResponds()
+	}
 	if verifies && (!o.FromMember || w.survives()) {
 		out = add(out, DataAreVerified, -1)
 	}
@@ -74,12 +80,13 @@ func (w *World) survives() bool {
 
 func applyRestore(w World, k Kind) World {
 	switch o := &w.Operation; k {
-	case UserRestores, UserRestoresMember, UserSupersedes:
+	case UserRestores, UserRestoresMember, UserRestoresOnHost, UserSupersedes:
 		if o.active() || w.Rotation.Started {
 			o.Stage = Verified // until the data are verified, the started operation stays the current operation
 			o.Supersedes = true
 		}
 		o.Kind = Restore
+		o.OnHost = k == UserRestoresOnHost
 		o.FromMember = k == UserRestoresMember
 	case UserCancels, UserCancelsRollback:
 		w.withdrawRestore()
@@ -147,6 +154,9 @@ func (w *World) survivors() Survivors {
 // quorum like any other.
 func restoreRecovers(w World) bool {
 	o := w.Operation
+	if o.OnHost {
+		return false
+	}
 	if o.Stage != Started && w.restoreCanStart() {
 		return true
 	}
@@ -163,6 +173,9 @@ func (w *World) restoreCanStart() bool {
 // deleted.
 func normalizeRestore(w World) World {
 	o := &w.Operation
+	if o.OnHost {
+		return w
+	}
 	if o.Stage == Started {
 		*o = Operation{Kind: Restore, Stage: Started, StorageAway: o.StorageAway, PreviousNodes: o.PreviousNodes, CopyGone: o.CopyGone}
 		w.Placeholder = false

@@ -25,6 +25,9 @@ func (w *World) startRestore() outcome {
 	if w.Operation.Stage == Started {
 		return outcome{}
 	}
+	if w.Operation.OnHost {
+		return w.startOnHost()
+	}
 	out := outcome{done: true, breach: w.startBreach()}
 	for i := range w.Servers {
 		if s := &w.Servers[i]; s.Restored {
@@ -73,6 +76,9 @@ func (w *World) restoreLosesData() bool {
 }
 
 func (w *World) refuseRestore() outcome {
+	if w.Operation.OnHost {
+		return w.endOnHost(false)
+	}
 	if w.Operation.Stage == Started {
 		return outcome{done: true, breach: "I24: a restore is refused after its start"}
 	}
@@ -129,6 +135,9 @@ func (w *World) deletePreviousNodes() outcome {
 }
 
 func (w *World) completeRestore() outcome {
+	if w.Operation.OnHost {
+		return w.endOnHost(true)
+	}
 	out := outcome{done: true}
 	if s := w.restoredServer(); s.Member != Voter || w.Operation.PreviousNodes {
 		out.breach = "I3: a restore ends before the cluster is complete"

@@ -40,6 +40,10 @@ func restoreObservation(v View) model.Operation {
 		OtherCluster: text(o.OtherCluster, "other-cluster"), OtherClusterAccepted: o.OtherClusterAccepted, NewerSnapshot: text(o.NewerSnapshot, "hourly"),
 		Supersedes: text(o.Supersedes, "prod-0"), Copy: model.Known(true, Now),
 	}
+	r.OnHost = o.OnHost
+	if o.OnHost && v.WorkloadUnknown {
+		r.WithoutAPIFor = longAgo // before, the planner only waits
+	}
 	switch {
 	case o.StorageAway:
 		r.Copy = model.Unknown[bool]("the bucket is unreachable", Now)
@@ -69,10 +73,10 @@ func restoreOf(current model.Operation) Operation {
 	}
 	verified := r.Copy.Known && r.Copy.Value
 	if r.Started {
-		return Operation{Kind: Restore, Stage: Started, StorageAway: !verified, PreviousNodes: len(r.PreviousNodes) > 0}
+		return Operation{Kind: Restore, Stage: Started, OnHost: r.OnHost, StorageAway: !verified, PreviousNodes: len(r.PreviousNodes) > 0}
 	}
 	o := Operation{
-		Kind: Restore, LossAccepted: r.LossAccepted, FromMember: r.NewestMember, Supersedes: r.Supersedes != "", NewerSnapshot: r.NewerSnapshot != "",
+		Kind: Restore, OnHost: r.OnHost, LossAccepted: r.LossAccepted, FromMember: r.NewestMember, Supersedes: r.Supersedes != "", NewerSnapshot: r.NewerSnapshot != "",
 		OtherCluster: r.OtherCluster != "" && !r.NewestMember,
 	}
 	o.OtherClusterAccepted = o.OtherCluster && r.OtherClusterAccepted

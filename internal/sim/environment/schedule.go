@@ -85,7 +85,7 @@ const (
 
 // scheduleBreach checks I29 and I31 in the World before a choice is carried out.
 func (w *World) scheduleBreach(verb Verb, on int) string {
-	if w.Schedule == (Schedule{}) || w.WholeDeleted || w.Operation.replacesData() {
+	if w.Schedule == (Schedule{}) || w.WholeDeleted || w.Operation.active() {
 		return ""
 	}
 	if w.Rotation.active() && slices.Contains([]Verb{AnnounceRestart, RestartServer, RestartWorker, TakeSnapshot}, verb) {
@@ -93,7 +93,7 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 	}
 	v := Look(w)
 	_, staying := w.machines()
-	pending := v.hasServer(func(s VisibleServer) bool { return s.Outdated && !s.Paused })
+	pending := v.Worker.needsReboot() || v.hasServer(func(s VisibleServer) bool { return s.awaitsRollout() && !s.Paused })
 	rests := w.Schedule.WindowClosed || w.Held
 	switch verb {
 	case Create, TakeSnapshot:
@@ -114,7 +114,7 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 			return "I31: a rollout that can't begin takes a slot"
 		}
 	case ReleaseSlot:
-		mayStillFail := w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange)
+		mayStillFail := w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange) || w.Worker == WorkerReboots
 		goesOn := pending && (!rests || mayStillFail)
 		if !v.steady() || goesOn {
 			return "I31: a rollout that is stuck or goes on releases its slot"

@@ -93,6 +93,10 @@ type Server struct {
 	// state before the switch, and the previous state afterwards.
 	OtherDefect Defect
 
+	// Purpose is what the Record is for.
+	Purpose Purpose
+	// RebootDue: a user has requested a reboot, and the host has not booted since.
+	RebootDue bool
 	// RestartDue: the server has to restart in this round of a rotation. A Record of such a
 	// server is that restart, unless the Record is Undesired.
 	RestartDue bool

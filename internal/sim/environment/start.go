@@ -33,6 +33,9 @@ type Start struct {
 	// InPlace is the mode of changes in place, MinorChange as in a World.
 	InPlace     Mode
 	MinorChange bool
+	// RestoreOnFailure and Worker are as in a World. Reboot means that all hosts have to reboot.
+	RestoreOnFailure, Reboot bool
+	Worker                   DueWorker
 	// NeedReplacement is how many of the outdated servers need a replacement.
 	NeedReplacement int
 	// Rotation is the rotation that a user requests: at once if all servers are up-to-date, and
@@ -47,6 +50,8 @@ func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
 	w.InPlace = o.InPlace
 	w.MinorChange = o.MinorChange
+	w.RestoreOnFailure = o.RestoreOnFailure
+	w.Worker = o.Worker
 	w.Schedule.Limited = o.Limited || (o.Gated && !o.WithoutLimit)
 	w.Schedule.Gates.Enabled = o.Gated
 	w.Schedule.RotationFollows = o.RotationFollows
@@ -60,7 +65,7 @@ func (o Start) Worlds() []World {
 	}
 	s := Server{
 		Machine: Staying, Host: Up, Node: Ready, Member: Voter,
-		PreDrainHook: true, PreTerminateHook: true, Provisioned: true, NodeRef: true, Joined: true,
+		PreDrainHook: true, PreTerminateHook: true, Provisioned: true, NodeRef: true, Joined: true, RebootDue: o.Reboot,
 	}
 	w.Initialized = true
 	for i := range o.Servers {

@@ -90,6 +90,9 @@ const (
 	UserRepairsHost
 	UserDeletesStuck
 	HoldEnds
+	// The reboot of a worker or the renewal of its certificates ends, or is dropped for a hold or a closed window.
+	WorkerRestartEnds
+	WorkerGivesWay
 	// A maintenance window opens, or a rollout slot becomes free.
 	WindowOpens
 	SlotBecomesFree
@@ -140,6 +143,7 @@ const (
 	UserDeletesAll
 	UserRestores
 	UserRestoresMember
+	UserRestoresOnHost
 	UserCancels
 	UserCancelsRollback
 	OtherClusterFound
@@ -367,6 +371,8 @@ func (w *World) applyToControlPlane(st Step) {
 		w.Paused = false
 	case AddressDropped:
 		w.Endpoint.Shared = false
+	case WorkerRestartEnds, WorkerGivesWay:
+		w.Worker = w.Worker.after(st.Kind)
 	case HoldEnds:
 		w.Held = false
 	case WindowOpens:

@@ -36,7 +36,8 @@ var phrases = [...]string{
 	AdvanceRotation: "begin the step {step} of the rotation", CallSupervisor: "call the supervisor of Machine {on}", RestartWorker: "restart RKE2 on a worker",
 	MoveVirtualIP:  "move the virtual IP from Machine {on} to Machine {to}",
 	RefuseRotation: "refuse the rotation", CompleteRotation: "complete the rotation",
-	DeleteNode: "delete the Node of a removed server",
+	DeleteNode:    "delete the Node of a removed server",
+	PrepareWorker: "begin the restart of a worker",
 }
 
 // Text returns the choice in words. The indices on and to are those of the
@@ -150,6 +151,7 @@ var sentences = [numKinds]string{
 	UserUpgrades:             "a user changes the version",
 	UserDeletesAll:           "a user deletes the control plane",
 	UserRestores:             "a user requests a restore",
+	UserRestoresOnHost:       "a user requests a restore without a bucket",
 	UserRestoresMember:       "a user requests a restore of the newest member",
 	StorageFails:             "the bucket with the data is unreachable",
 	RestoreFails:             "RKE2 fails to restore the data on %s",
@@ -184,6 +186,8 @@ var sentences = [numKinds]string{
 	UserRetries:          "a user makes the change again that %s has reverted",
 	UserRepairsHost:      "a user repairs RKE2 on %s",
 	UserDeletesStuck:     "a user deletes Machine %s, which can't be changed in place",
+	WorkerRestartEnds:    "the worker has restarted, and is healthy",
+	WorkerGivesWay:       "the restart of the worker is dropped before its begin",
 	HoldEnds:             "the hold of rollouts ends",
 	UserTriesChange:      "a user makes a change that works",
 	UserHolds:            "a user holds rollouts",
@@ -247,6 +251,7 @@ func (s Server) String() string {
 	say(s.DrainSkipped && s.NodeRef, "drain skipped")
 	say(s.ForeignHook, "with a foreign hook")
 	say(s.Outdated, "outdated")
+	say(s.RebootDue, "has to reboot")
 	say(s.NeedsReplacement, "needs a replacement")
 	say(s.Record != NoRecord, recordWords[s.Record])
 	say(s.Task != NoTask, taskWords[s.Task])

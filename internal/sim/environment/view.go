@@ -50,6 +50,8 @@ func (s *Server) copyDerived(from *Server) {
 	s.Undesired = from.Undesired
 	s.Overdue = from.Overdue
 	s.RemediationAllowed = from.RemediationAllowed
+	s.Purpose = from.Purpose
+	s.RebootDue = from.RebootDue
 	s.RestartDue = from.RestartDue
 	s.Called = from.Called
 }
@@ -123,7 +125,8 @@ type View struct {
 	// InPlace, MinorChange and Held are as in a World.
 	InPlace           Mode
 	MinorChange, Held bool
-	// Schedule and PreviousNode are as in a World.
+	// Worker, Schedule and PreviousNode are as in a World.
+	Worker       DueWorker
 	Schedule     Schedule
 	PreviousNode PreviousNode
 	// Endpoint is the visible part of the Endpoint.
@@ -140,6 +143,7 @@ func Look(w *World) View {
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
 		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Schedule: w.Schedule, PreviousNode: w.PreviousNode,
+		Worker: w.Worker,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true

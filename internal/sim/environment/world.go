@@ -48,6 +48,10 @@ type World struct {
 	InPlace Mode
 	// MinorChange is true if a change in place needs a drain, and no host can revert the change.
 	MinorChange bool
+	// RestoreOnFailure is true if the user allows a single server to roll back such a change.
+	RestoreOnFailure bool
+	// Worker is the state of a worker that has to reboot, or to renew its certificates.
+	Worker DueWorker
 	// Held is true while a user holds rollouts.
 	Held bool
 	// Schedule is the state of the maintenance windows and of the rollout slot.

@@ -62,6 +62,11 @@ var rulesLeftOut = []mutation{
 	{name: plan.RespectPause, run: small(1, 1, environment.BudgetOf(environment.Pause)), breach: "I18"},
 	{name: plan.DeleteWholeControlPlane, run: small(1, 1, environment.BudgetOf(environment.WholeDelete)), breach: "I3"},
 	{name: plan.RefuseNeedlessRestore, run: returningQuorum(), breach: "I24"},
+	{name: plan.RefuseImpossibleRestoreOnHost, run: restoringOnHost(3), breach: "I3"},
+	{name: plan.RestoreOnHost, run: restoringOnHost(1), breach: "I42"},
+	{name: plan.RollBackOnlySingleServer, run: rollingBack(environment.ScaleUp), breach: "I42"},
+	{name: plan.RenewWorkerCertificates, run: renewingWorker(), breach: "I3"},
+	{name: plan.RebootWorkersAfterServers, run: rebooting(1), breach: "I3"},
 	{name: plan.VerifyDataBeforeRestore, run: restoring(1), breach: "I19"},
 	{name: plan.AcceptLossBeforeRestore, run: restoring(1), breach: "I20"},
 	{name: plan.RemovePreviousServersBeforeRestore, run: restoring(1), breach: "I19"},
@@ -126,6 +131,7 @@ var rulesLeftOut = []mutation{
 // unnoticed are the rules whose absence the explorer can't find, with the
 // reason to keep them.
 var unnoticed = map[string]string{
+	plan.RequireQuorumForReboot:   "keep_quorum_during_restart also waits, and this rule names the cause before the window",
 	plan.RequireEtcdAccess:        "keep_quorum_without_etcd_access already keeps the last server",
 	plan.ResumeUndoneDeletion:     "a World has one management cluster",
 	plan.KeepVirtualIPDuringDrain: "no drain deletes kube-vip in a World",

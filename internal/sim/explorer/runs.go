@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/drover-project/drover/internal/sim/environment"
 )
@@ -51,7 +52,7 @@ func Runs() []Run {
 		out = append(out, Run{Name: controlPlane(3, surge) + ", windows and a limit", Failures: "any one fault", Explorations: ScheduleFaults(3, surge)})
 	}
 	out = append(out, Run{Name: controlPlane(3, 1) + ", windows and health checks", Failures: "any one fault", Explorations: GateFaults(3, 1)})
-	return append(out, rotationRuns()...)
+	return slices.Concat(out, siteRuns(), rotationRuns())
 }
 
 // ScheduleFaults returns an exploration for any one fault during a rollout that needs a maintenance window, a rollout
@@ -158,8 +159,8 @@ func ExternalDatastorePairs(servers, surge int) []Options {
 func RestorePairs(servers, surge int) []Options {
 	var out []Options
 	for f := range environment.EtcdReset { // see docs/safety.md
-		if f == environment.KubeletFailure {
-			continue // see Pairs
+		if f == environment.KubeletFailure || f == environment.HostRestoreRequest {
+			continue // see Pairs and HostRestoreFaults
 		}
 		o := Options{Start: environment.Start{Servers: servers, Surge: surge}, Assumptions: environment.Assumptions{Restarts: true}}
 		o.Budget = environment.BudgetOf(environment.RestoreRequest, f)

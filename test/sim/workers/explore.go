@@ -15,6 +15,8 @@ type Options struct {
 	Update, Rotation bool
 	// Minor is true if the update needs a drain, and Skew if the update has to wait for the servers.
 	Minor, Skew bool
+	// Reboots makes the update a reboot that the control plane asks for.
+	Reboots bool
 	// Prefer selects the mode Prefer instead of Require.
 	Prefer bool
 	// NoMachine is true for a Node without a Machine.
@@ -106,7 +108,7 @@ type graph []vertex
 
 func (o Options) start() world {
 	w := world{updateDue: o.Update, rotationDue: o.Rotation, minor: o.Minor, faults: o.Faults}
-	w.objects = objects{machine: machine{exists: !o.NoMachine}, node: node{exists: true, ready: true}, skew: o.Skew}
+	w.objects = objects{reboots: o.Reboots, machine: machine{exists: !o.NoMachine}, node: node{exists: true, ready: true}, skew: o.Skew}
 	if o.Prefer {
 		w.mode = prefer
 	}

@@ -13,12 +13,14 @@ import (
 var moreFaults = flag.Uint("more-faults", 0, "Number of additional faults on each path of TestSeveralFaults.")
 
 var runs = map[string]Options{
-	"patch":    {Update: true, Prefer: true, Faults: 3},
-	"minor":    {Update: true, Minor: true, Faults: 3},
-	"rotation": {Rotation: true, Faults: 3},
-	"pool":     {Rotation: true, NoMachine: true, Faults: 3},
-	"both":     {Update: true, Rotation: true, Prefer: true, Faults: 1},
-	"skew":     {Update: true, Rotation: true, Minor: true, Skew: true, Faults: 1},
+	"patch":               {Update: true, Prefer: true, Faults: 3},
+	"minor":               {Update: true, Minor: true, Faults: 3},
+	"reboot":              {Update: true, Reboots: true, Minor: true, Faults: 3},
+	"reboot and rotation": {Update: true, Reboots: true, Minor: true, Rotation: true, Faults: 1},
+	"rotation":            {Rotation: true, Faults: 3},
+	"pool":                {Rotation: true, NoMachine: true, Faults: 3},
+	"both":                {Update: true, Rotation: true, Prefer: true, Faults: 1},
+	"skew":                {Update: true, Rotation: true, Minor: true, Skew: true, Faults: 1},
 }
 
 func explore(t *testing.T, rules worker.Rules, o Options) Result {
@@ -68,6 +70,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 		"retry_canceled_restart":       {"patch", 1, NoDeadEnd},
 		"accept_proven_restart":        {"patch", 0, NoDeadEnd},
 		"forget_failed_host":           {"patch", 2, SettingBackEndsUpdate},
+		"drop_withdrawn_restart":       {"reboot", 2, SettingBackEndsUpdate},
 		"allow_remediation":            {"patch", 1, RemediationResumes},
 		"wait_for_restarted_node":      {"patch", 0, WaitNamesBlocker},
 		"check_failed_change_again":    {"patch", 1, WaitNamesBlocker},

@@ -22,6 +22,10 @@ func (w *world) facts(c worker.Cause) worker.Facts {
 	if c == worker.Update {
 		f = p.seen.updateFacts()
 		f.Attempt.NeedsDrain = w.minor
+		if w.reboots {
+			f.Cause = worker.Rollout
+			f.Marked = f.Marked && (f.Attempt.Step != "" || f.Rival == "")
+		}
 	}
 	f.Followed = p.followed
 	if p.late {
@@ -35,6 +39,9 @@ func (w *world) facts(c worker.Cause) worker.Facts {
 func (o *objects) waitsForServers() bool { return o.skew && o.machine.spec == newSpec }
 
 func (o *objects) needsReplacement() bool {
+	if o.reboots {
+		return false
+	}
 	return o.recorded == unknownSpec || (o.replacementReason && o.recorded != o.machine.spec)
 }
 
@@ -44,7 +51,7 @@ func (o *objects) updateFacts() worker.Facts {
 		Cause: worker.Update, Attempt: records[m.record], Marked: m.skip == updateSkip,
 		Frozen:   reason(m.paused || m.deleting || !m.exists, "the Machine is paused or deleted"),
 		Rival:    reason(m.claimed, "a rotation restarts the worker"),
-		Unfit:    reason(o.waitsForServers() || !o.node.ready || o.node.spec != o.recorded, "the worker is not fit"),
+		Unfit:    reason(o.waitsForServers() || !o.node.ready || (o.node.spec != o.recorded && !o.reboots), "the worker is not fit"),
 		Unproven: reason(!o.node.ready || o.node.spec != m.target, "the Node is not Ready with the new version"),
 		Update: worker.UpdateFacts{
 			Mode: modes[o.mode], HasSpec: o.recorded == m.spec, Superseded: o.desired != m.spec,
@@ -59,7 +66,7 @@ func (o *objects) updateFacts() worker.Facts {
 
 func (o *objects) rotationFacts() worker.Facts {
 	m := o.machine
-	updates := m.record != none || (m.updating && !o.waitsForServers())
+	updates := m.record != none || (m.updating && !o.waitsForServers() && !o.reboots)
 	f := worker.Facts{
 		Cause: worker.Rotation, Attempt: records[o.restart], Marked: m.claimed,
 		Frozen:   reason(m.paused, "the Machine is paused"),

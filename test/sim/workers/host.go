@@ -28,7 +28,7 @@ func (x *expansion) host() {
 	if h.restarting {
 		x.event(true, "the restart succeeds", endRestart(succeeded))
 		x.fault(true, "the host cancels the restart", endRestart(canceled))
-		x.fault(true, "the host reverts the change", endRestart(reverted))
+		x.fault(!x.from.reboots, "the host reverts the change", endRestart(reverted))
 		x.fault(true, "the restart fails", endRestart(failed))
 	}
 }

@@ -35,7 +35,8 @@ func (x *expansion) inspect() {
 	if !w.node.exists {
 		return
 	}
-	if w.minor && w.tasks[worker.Update].stage == switching {
+	isGivenUp := w.reboots && w.waived // such a host has gone down, and does not reboot again
+	if w.minor && w.tasks[worker.Update].stage == switching && !isGivenUp {
 		x.expect(DrainedBeforeRestart, w.empty && w.node.cordoned)
 	}
 	if w.host.restarting && !w.waived {
@@ -51,7 +52,7 @@ func (x *expansion) inspect() {
 		}
 	}
 	if w.tasks[worker.Update].stage == switching {
-		x.expect(NextWorkerWaits, m.updating)
+		x.expect(NextWorkerWaits, m.updating || isGivenUp)
 	}
 	if m.record.step() != model.StepSwitch {
 		x.expect(RecordsAreTrue, w.recorded == unknownSpec || w.recorded == w.host.spec)
@@ -71,6 +72,8 @@ func (x *expansion) judge(a actor, d worker.Decision) {
 		x.expect(WindowIsRespected, d.Step != worker.Announce && d.Step != worker.Drain && d.Step != worker.Switch && d.Step != worker.Replace)
 	}
 	switch d.Step {
+	case worker.AllowRemediation:
+		x.expect(RemediationHeldOff, !o.reboots)
 	case worker.Prepare:
 		x.expect(NextWorkerWaits, update || o.restart != none)
 	case worker.Announce:
@@ -115,10 +118,10 @@ func (x *expansion) judgeWait(a actor, d worker.Decision) {
 	if a.cause == worker.Rotation || m.paused || m.deleting || !m.exists {
 		return
 	}
-	x.expect(SettingBackEndsUpdate, a.seen.desired == m.spec || now == switching)
+	x.expect(SettingBackEndsUpdate, a.seen.desired == m.spec || (now == switching && (!a.seen.reboots || !a.late)))
 	switch {
 	case now.step() == model.StepSwitch:
-		x.expect(RemediationResumes, m.skip != updateSkip || (now != failed && !a.late))
+		x.expect(RemediationResumes, a.seen.reboots || m.skip != updateSkip || (now != failed && !a.late))
 	case d.Blocker != worker.Progress:
 		x.expect(NoMarkLeft, !a.node.cordoned && m.skip != updateSkip)
 	}

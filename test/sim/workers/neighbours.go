@@ -83,7 +83,7 @@ func (x *expansion) users() {
 
 func (x *expansion) disturbUpdate() {
 	now := &x.from
-	x.fault(true, "the mode becomes Never", func(w *world) { w.mode = never })
+	x.fault(!now.reboots, "the mode becomes Never", func(w *world) { w.mode = never })
 	x.fault(true, "the change needs a replacement", func(w *world) { w.replacementReason = true })
 	x.fault(now.node.cordoned && !now.empty, "a budget blocks the drain", func(w *world) { w.guarded = true })
 	// No rule can protect a restart from these edits after the last read.

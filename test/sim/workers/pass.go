@@ -83,7 +83,7 @@ func (x *expansion) manage(c worker.Cause) {
 		if late && !reader.canBeLate() {
 			continue
 		}
-		if reader.isPrivate(x.rules.Next(w.facts(c)).Step) {
+		if reader.isPrivate(x.next(&w, c).Step) {
 			x.act(w, c)
 		} else {
 			x.add(w, label{who: causeNames[c], what: "reads"})
@@ -96,7 +96,7 @@ func (x *expansion) act(w world, c worker.Cause) {
 	a := w.actor(c)
 	l := label{who: causeNames[c]}
 	if a.next == 0 {
-		d := x.rules.Next(w.facts(c))
+		d := x.next(&w, c)
 		x.judge(a, d)
 		if d.Step == worker.Wait {
 			*a.pass = pass{}
@@ -119,7 +119,7 @@ func (x *expansion) act(w world, c worker.Cause) {
 	a.write()
 	if a.active && a.next == 0 {
 		// The planner reads again before an Offer counts.
-		if d := x.rules.Next(w.facts(c)); d.Step == worker.Wait || d.Step == worker.Offer {
+		if d := x.next(&w, c); d.Step == worker.Wait || d.Step == worker.Offer {
 			x.judge(a, d)
 			*a.pass = pass{}
 		}
@@ -147,4 +147,20 @@ func (a actor) write() {
 	if !ok || p.step.EndsPass() {
 		*a.pass = pass{}
 	}
+}
+
+// next returns the decision of the rules. Before the first write of a reboot, it adds that of the planner.
+func (x *expansion) next(w *world, c worker.Cause) worker.Decision {
+	f := w.facts(c)
+	d := x.rules.Next(f)
+	if f.Cause != worker.Rollout || f.Attempt.Step != "" || f.Marked || f.Frozen != "" {
+		return d
+	}
+	switch {
+	case f.Update.HasSpec, f.Update.Superseded, w.passes[c].seen.machine.spec == oldSpec:
+		d.Step = worker.Complete
+	case d.Step == worker.Offer:
+		d.Step = worker.Prepare
+	}
+	return d
 }

@@ -15,7 +15,7 @@ func (a actor) view() objects {
 		return o
 	}
 	o.node.spec = oldSpec
-	return objects{machine: o.machine, node: o.node, paused: o.paused, skew: o.skew, rotating: o.rotating, restart: o.restart}
+	return objects{reboots: o.reboots, machine: o.machine, node: o.node, paused: o.paused, skew: o.skew, rotating: o.rotating, restart: o.restart}
 }
 
 // onlyForgets reports whether a step is the Drop of a rotation that has no claim. Its one request clears the record.

@@ -92,6 +92,9 @@ type node struct {
 
 // objects are what Drover can read.
 type objects struct {
+	// reboots is true if a reboot takes the place of the update, with the same writes. newSpec then means that the host
+	// has booted since the request, and updating that the planner looks at the worker.
+	reboots bool
 	machine machine
 	node    node
 	// desired, mode and paused describe the MachineDeployment.
@@ -174,7 +177,8 @@ func (w *world) mayRestart() bool {
 // settled reports whether all that the user has asked for is done.
 func (w *world) settled() bool {
 	m := w.machine
-	upToDate := !m.updating && !m.deleting && m.spec == w.desired && w.host.spec == w.desired
+	isWithdrawn := w.reboots && w.desired == oldSpec // nothing undoes a reboot
+	upToDate := !m.updating && !m.deleting && m.spec == w.desired && (w.host.spec == w.desired || isWithdrawn)
 	return !w.rotating && !w.mayRestart() && (upToDate || !m.exists)
 }
 

@@ -162,7 +162,7 @@ func (a actor) follow(result stage, note write) bool {
 		return true
 	}
 	ok := note(a)
-	a.seen = objects{machine: machine{record: a.seen.machine.record}, restart: a.seen.restart} // readAgain follows
+	a.seen = objects{reboots: a.seen.reboots, machine: machine{record: a.seen.machine.record}, restart: a.seen.restart} // readAgain follows
 	return ok
 }
 
@@ -215,6 +215,7 @@ func recordHost(a actor) bool {
 }
 
 func forgetHost(a actor) bool {
+	a.waived = a.waived || (a.seen.reboots && a.late)
 	a.recorded = unknownSpec
 	a.seen.recorded = unknownSpec
 	return true

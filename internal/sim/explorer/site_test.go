@@ -1,0 +1,51 @@
+package explorer
+
+import (
+	"testing"
+
+	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
+)
+
+// rebooting returns a control plane at rest whose hosts and worker have to reboot.
+func rebooting(servers int, faults ...environment.Fault) Options {
+	o := inPlace(servers, environment.Never, faults...)
+	o.AtRest = true
+	o.Reboot = true
+	o.Worker = environment.WorkerAwaitsReboot
+	return o
+}
+
+func renewingWorker() Options {
+	o := inPlace(1, environment.Prefer)
+	o.Worker = environment.WorkerAwaitsRenewal
+	return o
+}
+
+func restoringOnHost(servers int, faults ...environment.Fault) Options {
+	return inPlace(servers, environment.Prefer, append(faults, environment.HostRestoreRequest)...)
+}
+
+func rollingBack(faults ...environment.Fault) Options {
+	o := minorChange(inPlace(1, environment.Prefer, faults...))
+	o.RestoreOnFailure = true
+	return o
+}
+
+func TestRebootsAndRestoresOnHost(t *testing.T) {
+	for _, o := range []Options{
+		rebooting(1), rebooting(2), rebooting(3), gated(withSchedule(rebooting(3))), withVirtualIP(rebooting(3)), withSchedule(renewingWorker()),
+		rebooting(3, environment.HostFailure), restoringOnHost(1), restoringOnHost(3), rollingBack(environment.ScaleUp),
+	} {
+		mustHoldInPlace(t, o)
+	}
+}
+
+func TestSingleServerAndAnyFault(t *testing.T) {
+	need.Time(t)
+	for _, all := range [][]Options{RebootFaults(1, false), RollbackFaults(), HostRestoreFaults(1)} {
+		for _, o := range all {
+			mustHoldInPlace(t, o)
+		}
+	}
+}
