@@ -17,7 +17,7 @@ import (
 func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (time.Duration, error) {
 	rec, retry, cause := r.attempt(ctx, object, s)
 	if rec != nil {
-		defer r.deleteFromBucket(ctx, s, rec.Copy)
+		defer r.deleteFile(ctx, s, rec)
 	}
 	if cause != nil {
 		rec = nil
@@ -34,7 +34,7 @@ func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Rest
 	}
 	problem, blocked := plan.RestoreProblem(seen)
 	_, refused := plan.Decide(seen).Action.(model.RefuseRestore)
-	mayClearByItself := !problem.NeedsOperator || incomplete(seen.Cluster)
+	mayClearByItself := !problem.NeedsOperator || (incomplete(seen.Cluster) && !seen.Restore.OnHost)
 	switch {
 	case cause != nil && !refused:
 		return retry, r.report(ctx, object, failed(cause))

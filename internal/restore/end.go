@@ -97,19 +97,20 @@ func (r *Reconciler) discard(ctx context.Context, s *scope.Scope, name string, r
 // other copy stays, because there may be no other backup of its data.
 func (r *Reconciler) deleteCopy(ctx context.Context, s *scope.Scope, rec *record.Record) bool {
 	_, ofFile := record.FileOf(rec.Source)
-	return ofFile && r.deleteFromBucket(ctx, s, rec.Copy)
+	return ofFile && r.deleteFile(ctx, s, rec)
 }
 
-func (r *Reconciler) deleteFromBucket(ctx context.Context, s *scope.Scope, name string) bool {
+func (r *Reconciler) deleteFile(ctx context.Context, s *scope.Scope, rec *record.Record) bool {
+	name := rec.Copy
 	if name == "" {
 		return false
 	}
-	b, err := r.Verifier.Storage.Open(ctx, s.ControlPlane)
+	b, err := r.Verifier.Storage.StoreAt(ctx, s.ControlPlane, rec.HostPath != "")
 	if err == nil {
 		err = b.Delete(ctx, name)
 	}
 	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "The prepared copy remains in the bucket", "copy", name)
+		ctrl.LoggerFrom(ctx).Error(err, "The prepared copy remains", "copy", name)
 	}
 	return err == nil
 }

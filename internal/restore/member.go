@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 )
@@ -79,7 +80,7 @@ const mostCompared = 3
 // newerSnapshot returns the newest snapshot of the cluster if its revision is higher, and
 // otherwise an empty name. A member that was cut off from the others lacks their changes.
 // Revisions are compared, because the times are those of different clocks.
-func (v *Verifier) newerSnapshot(ctx context.Context, b *bucket.Bucket, files []bucket.Object, clusterID string, revision int64) (string, error) {
+func (v *Verifier) newerSnapshot(ctx context.Context, b storage.Store, files []bucket.Object, clusterID string, revision int64) (string, error) {
 	read := 0
 	for _, o := range files {
 		o, err := b.Stat(ctx, o.Name)

@@ -14,10 +14,11 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/internal/snapshot/storage"
 )
 
 // findNewer returns the snapshot that has newer data than those of a record, empty for none.
-func (v *Verifier) findNewer(ctx context.Context, s *scope.Scope, b *bucket.Bucket, rec *record.Record, facts file.Facts) (string, error) {
+func (v *Verifier) findNewer(ctx context.Context, s *scope.Scope, b storage.Store, rec *record.Record, facts file.Facts) (string, error) {
 	listed, err := b.List(ctx, "")
 	if err != nil {
 		return "", fmt.Errorf("failed to look for newer snapshots: %w", err)
@@ -45,7 +46,7 @@ func NewerMayBeTrial(cp *controlplanev1.RKE2ControlPlane, rec *record.Record) bo
 // newerFile returns the newest snapshot of a cluster if it was taken after a time, and otherwise an empty name. Names
 // are compared, because revisions begin again at an earlier value after each restore. A wrong clock can therefore add a
 // question or omit one, but decides nothing else.
-func newerFile(ctx context.Context, b *bucket.Bucket, files []bucket.Object, clusterID string, than time.Time) (string, error) {
+func newerFile(ctx context.Context, b storage.Store, files []bucket.Object, clusterID string, than time.Time) (string, error) {
 	for _, o := range files {
 		if !filename.TakenAt(o.Name).After(than) {
 			break

@@ -54,6 +54,7 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	source := op.Source()
 	if name, isFile := record.FileOf(source); isFile {
 		out.Source = "snapshot " + name
+		out.OnHost = isOnHost(s)
 	} else if source == record.NewestMember {
 		out.NewestMember = true
 		out.Source = "the newest etcd member"
@@ -92,6 +93,16 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 		out.Writes = new(o.writes(ctx, s))
 	}
 	return out
+}
+
+// isOnHost reports whether the data of a file have to come from the host. A cluster without a server waits for its bucket.
+func isOnHost(s *scope.Scope) bool {
+	if r := s.Operation.Record; r != nil {
+		return r.HostPath != ""
+	}
+	server := s.ControlPlane.Spec.ServerConfig
+	hasNoBucket := server.Etcd.BackupConfig.S3 == nil && server.ExternalDatastoreSecret == nil
+	return hasNoBucket && len(s.Machines) > 0 && s.InitializedOnRecord()
 }
 
 // writes reports whether the management cluster admits the writes of the restore.
@@ -150,7 +161,7 @@ func (o Observer) copyOfData(ctx context.Context, s *scope.Scope) model.Fact[boo
 		return missing(op.Request.Failure) // the condition only explains why there is no record
 	case op.Record == nil:
 		return model.Unknown[bool](BeingVerified, o.Now())
-	case o.Storage == nil:
+	case o.Storage == nil, op.RestoresOnHost(): // a host checks its copy itself
 		return model.Known(true, o.Now())
 	}
 	err := LookForCopy(ctx, *o.Storage, s.ControlPlane, op.Record)
@@ -171,7 +182,7 @@ func (o Observer) copyOfData(ctx context.Context, s *scope.Scope) model.Fact[boo
 func LookForCopy(ctx context.Context, buckets storage.Storage, cp *controlplanev1.RKE2ControlPlane, rec *record.Record) error {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	b, err := buckets.Open(ctx, cp)
+	b, err := buckets.StoreAt(ctx, cp, rec.HostPath != "")
 	if err == nil {
 		_, err = b.Stat(ctx, rec.Copy)
 	}
@@ -183,8 +194,9 @@ func RemovesPreviousServers(s *scope.Scope) bool {
 	return hasStarted(s) && len(s.Machines) > 0 && !hasRestoredServer(s)
 }
 
+// hasStarted reports whether a restore into new machines has started.
 func hasStarted(s *scope.Scope) bool {
-	return s.Operation.Is(record.Restores) && s.Operation.Phase() == record.Started
+	return s.Operation.Is(record.Restores) && s.Operation.Phase() == record.Started && !s.Operation.RestoresOnHost()
 }
 
 // hasRestoredServer reports whether the server of the current restore exists. No previous server is left then.

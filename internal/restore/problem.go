@@ -10,9 +10,11 @@ import (
 	"sigs.k8s.io/cluster-api/util/annotations"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -26,6 +28,10 @@ func (o Observer) problem(ctx context.Context, s *scope.Scope) string {
 		return "the RKE2Restore is paused: remove its annotation " + clusterv1.PausedAnnotation
 	}
 	if o.ManagesItself(ctx, s) {
+		if isOnHost(s) {
+			return "the cluster is its own management cluster, so the restore would also replace its own record: " +
+				"restore the snapshot on the host by hand (" + model.Manual + "operate/without-bucket.md)"
+		}
 		return "the cluster is its own management cluster, so no new server could be created after the deletion of the servers: " +
 			"restore the cluster from another management cluster"
 	}
@@ -61,13 +67,26 @@ func NewVersion(s *scope.Scope) string {
 	if restoresVersion(s.Operation) {
 		return cmp.Or(s.Operation.Record.Version, s.ControlPlane.Spec.Version)
 	}
+	if names := s.Names(); s.Operation.RestoresOnHost() && len(names) > 0 {
+		return desired.RunningVersion(s.Machines[names[0]]) // a pending upgrade comes after the restore
+	}
 	return s.ControlPlane.Spec.Version
 }
 
-// ControlPlane returns a copy of the control plane with the NewVersion.
+// HostVersion returns the version of the only Machine after a restore on its host.
+func HostVersion(s *scope.Scope) string {
+	if names := s.Names(); !restoresVersion(s.Operation) && len(names) > 0 {
+		return s.Machines[names[0]].Spec.Version
+	}
+	return NewVersion(s)
+}
+
+// ControlPlane returns a copy of the control plane with the version that the start of the restore sets.
 func ControlPlane(s *scope.Scope) *controlplanev1.RKE2ControlPlane {
 	cp := s.ControlPlane.DeepCopy()
-	cp.Spec.Version = NewVersion(s)
+	if restoresVersion(s.Operation) {
+		cp.Spec.Version = NewVersion(s)
+	}
 	return cp
 }
 
@@ -82,18 +101,18 @@ func versionProblem(s *scope.Scope) string {
 		return fmt.Sprintf("the topology of the Cluster would undo version %s: set spec.topology.version of the Cluster to %s", has, has)
 	}
 	data, err := version.Parse(has)
-	desired, desiredErr := version.Parse(NewVersion(s))
-	if err != nil || desiredErr != nil {
+	next, nextErr := version.Parse(NewVersion(s))
+	if err != nil || nextErr != nil {
 		return ""
 	}
-	if !version.IsDowngrade(data, desired) && !version.SkipsMinor(data, desired) {
+	if !version.IsDowngrade(data, next) && !version.SkipsMinor(data, next) {
 		return ""
 	}
 	advice := "set spec.restoreVersion of the RKE2Restore"
 	if s.Operation.Phase() == record.Started {
 		advice = "set spec.version of the control plane to " + has
 	}
-	return fmt.Sprintf("servers with version %s can't use data of version %s: %s", desired, data, advice)
+	return fmt.Sprintf("servers with version %s can't use data of version %s: %s", next, data, advice)
 }
 
 const (

@@ -41,6 +41,7 @@ func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Rest
 		if d := s.record; d != nil && !d.TakenAt.IsZero() {
 			o.Status.Snapshot = controlplanev1.RestoredSnapshot{
 				TakenAt: metav1.NewTime(d.TakenAt), SizeBytes: d.SizeBytes, Revision: d.Revision, Version: d.Version, OtherCluster: d.OtherCluster, NewerSnapshot: d.NewerSnapshot,
+				OnHost: d.HostPath != "",
 			}
 			if o.Spec.Source.NewestMember != nil && !o.Spec.VerifyOnly {
 				o.Status.Snapshot.Copy = d.Copy
@@ -92,6 +93,9 @@ func progressOf(s *scope.Scope, name string, rec *record.Record) state {
 	if rec.Phase == record.Started {
 		out.completed.Reason = controlplanev1.RestoreInProgressReason
 		out.completed.Message = "Servers are being replaced"
+		if rec.HostPath != "" {
+			out.completed.Message = "The server restores the data"
+		}
 	}
 	current, waits := s.Operation, s.ControlPlane.Status.Waits
 	isCurrent := current.Is(record.Restores) && current.Name == name && current.Phase() == rec.Phase
@@ -159,7 +163,9 @@ func dryRunResult(s *scope.Scope, rec *record.Record, reason string, problem mod
 // verified warns about workers that can't reach the new servers, and about Secrets that change. The record may be nil.
 func verified(cp *controlplanev1.RKE2ControlPlane, rec *record.Record) metav1.Condition {
 	var warnings []string
-	if method := cp.Spec.RegistrationMethodOrDefault(); method != controlplanev1.RegistrationControlPlaneEndpoint && method != controlplanev1.RegistrationAddress {
+	method := cp.Spec.RegistrationMethodOrDefault()
+	hasFixedAddress := method == controlplanev1.RegistrationControlPlaneEndpoint || method == controlplanev1.RegistrationAddress
+	if keepsServer := rec != nil && rec.HostPath != ""; !hasFixedAddress && !keepsServer {
 		warnings = append(warnings, fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the previous servers: replace the workers after the restore", method))
 	}
 	if rec != nil && NewerMayBeTrial(cp, rec) {

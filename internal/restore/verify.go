@@ -17,10 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/input/filename"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/version"
@@ -49,10 +51,11 @@ type data struct {
 }
 
 // Verify reads all data of a request, opens the data with a token, and writes a prepared copy
-// to the bucket. The copy of a dry run is empty, and only proves that the bucket accepts
+// to the bucket or the host. In a bucket, the copy of a dry run is empty, and only proves that the bucket accepts
 // uploads. No error contains a secret.
 func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request) (*record.Record, error) {
-	b, err := v.Storage.Open(ctx, s.ControlPlane)
+	_, isFile := record.FileOf(q.Source)
+	b, err := v.Storage.StoreAt(ctx, s.ControlPlane, isFile && desired.KeepsSnapshotsOnHost(s.ControlPlane) && len(s.Machines) > 0)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +78,10 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request)
 		if err := v.open(ctx, s, facts, rec); err != nil {
 			return err
 		}
-		rec.CopyBytes, err = upload(ctx, b, path, rec, facts, q.DryRun)
+		if host, onHost := b.(*disk.Disk); onHost {
+			return putOnHost(ctx, host, path, rec, facts)
+		}
+		rec.CopyBytes, err = upload(ctx, b.(*bucket.Bucket), path, rec, facts, q.DryRun)
 		return err
 	})
 	if err == nil {
@@ -84,7 +90,7 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request)
 	return rec, err
 }
 
-func (v *Verifier) source(ctx context.Context, s *scope.Scope, q record.Request, b *bucket.Bucket) (data, error) {
+func (v *Verifier) source(ctx context.Context, s *scope.Scope, q record.Request, b storage.Store) (data, error) {
 	name, isFile := record.FileOf(q.Source)
 	if !isFile {
 		return v.newestMember(ctx, s)
@@ -94,7 +100,7 @@ func (v *Verifier) source(ctx context.Context, s *scope.Scope, q record.Request,
 }
 
 // fileData returns the data of a file. If the name has no time, the time is that of the upload.
-func fileData(ctx context.Context, b *bucket.Bucket, o bucket.Object) data {
+func fileData(ctx context.Context, b storage.Store, o bucket.Object) data {
 	return data{takenAt: cmp.Or(filename.TakenAt(o.Name), o.Modified), size: o.Size, write: func(w io.Writer) error { return b.Get(ctx, o.Name, w) }}
 }
 
@@ -130,6 +136,26 @@ func upload(ctx context.Context, b *bucket.Bucket, path string, rec *record.Reco
 		return 0, err
 	}
 	return info.Size(), b.PutFile(ctx, rec.Copy, prepared, map[string]string{bucket.TokenHash: facts.TokenHash, bucket.ClusterID: facts.ClusterID})
+}
+
+// putOnHost prepares the copy for the same server, and puts it beside the snapshot.
+func putOnHost(ctx context.Context, host *disk.Disk, path string, rec *record.Record, facts file.Facts) error {
+	prepared := filepath.Join(filepath.Dir(path), "prepared")
+	if err := facts.PrepareForNode(ctx, rec.Identity.Token, host.Node, path, prepared); err != nil {
+		return err
+	}
+	info, err := os.Stat(prepared)
+	if err != nil {
+		return err
+	}
+	rec.CopyBytes = info.Size()
+	name, _ := record.FileOf(rec.Source)
+	source, err := host.Stat(ctx, name)
+	if err != nil {
+		return err
+	}
+	rec.HostPath, err = host.PutBeside(ctx, source, rec.Copy, prepared)
+	return err
 }
 
 // open adds the identity of the data to the record. The data belong to another cluster if

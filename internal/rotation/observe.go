@@ -124,7 +124,8 @@ func Snapshot(s *scope.Scope, op *record.Operation) string {
 		return ""
 	}
 	config := desired.ServerConfig(s.ControlPlane, s.ControlPlane.Spec.ServerConfig)
-	takesNoSnapshot := spec(op).SkipSnapshot || config.Etcd.BackupConfig.S3 == nil || config.ExternalDatastoreSecret != nil
+	hasNoPlace := config.Etcd.BackupConfig.S3 == nil && !desired.KeepsSnapshotsOnHost(s.ControlPlane)
+	takesNoSnapshot := spec(op).SkipSnapshot || hasNoPlace || config.ExternalDatastoreSecret != nil
 	if op.Phase() != record.Started && takesNoSnapshot {
 		return ""
 	}

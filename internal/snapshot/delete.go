@@ -66,10 +66,13 @@ func (r *Reconciler) delete(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 
 // deleteFile deletes only a snapshot of this cluster that no other object needs.
 func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snapshot, t operation.Target) error {
+	if s.Status.OnHost && (t.ControlPlane == nil || !t.ControlPlane.DeletionTimestamp.IsZero()) {
+		return nil // the file goes with its host
+	}
 	if t.ControlPlane == nil {
 		return kept{fmt.Errorf("without Cluster %s and its control plane, Drover has no access to the bucket", s.Spec.ClusterName)}
 	}
-	b, err := r.Storage.Open(ctx, t.ControlPlane)
+	b, err := r.Storage.Store(ctx, t.ControlPlane)
 	if err != nil {
 		return err
 	}
@@ -77,7 +80,8 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 	if err != nil {
 		return err
 	}
-	if o.Metadata[bucket.TokenHash] == "" || filename.TakenAt(o.Name).IsZero() {
+	lacksMetadata := o.HostPath == "" && o.Metadata[bucket.TokenHash] == ""
+	if lacksMetadata || filename.TakenAt(o.Name).IsZero() {
 		return kept{errors.New("the file lacks the name or the metadata of a snapshot")}
 	}
 	if desired.IsForeignFile(t.ControlPlane, o.Name) {
@@ -101,13 +105,13 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 
 // deleteAndCheck looks for the file after its deletion, because a 404 from a proxy also
 // counts as a deletion.
-func deleteAndCheck(ctx context.Context, b *bucket.Bucket, name string) error {
+func deleteAndCheck(ctx context.Context, b storage.Store, name string) error {
 	if err := b.Delete(ctx, name); err != nil {
 		return err
 	}
 	switch _, err := b.Stat(ctx, name); {
 	case err == nil:
-		return kept{errors.New("the bucket still contains the file after the request to delete the file")}
+		return kept{errors.New("the file still exists after the request to delete the file")}
 	case errors.Is(err, bucket.ErrNotFound):
 		return nil
 	default:

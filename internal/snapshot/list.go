@@ -22,6 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/snapshot/storage"
 )
 
 const (
@@ -35,9 +36,9 @@ const (
 	mostExamined = 1000
 )
 
-// listing is the content of a bucket.
+// listing is the content of a bucket or a disk.
 type listing struct {
-	bucket *bucket.Bucket
+	store storage.Store
 	// all are the files in the folder.
 	all []bucket.Object
 	// own are the newest snapshots of the cluster, the newest first.
@@ -62,11 +63,12 @@ func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	if t.ControlPlane == nil || t.ControlPlane.UID != cp.UID {
 		return 0, nil
 	}
-	if cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil {
-		return 0, r.publish(ctx, cp, recency{})
+	onHost := desired.KeepsSnapshotsOnHost(cp) && r.Storage.OpenDisk != nil && scope.Initialized(cp)
+	if cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil && !onHost {
+		return 0, errors.Join(r.forgetHost(ctx, cp, t.Cluster.Name), r.publish(ctx, cp, recency{}))
 	}
 	own, failure := r.tokensOf(ctx, t.Cluster)
-	if failure == nil {
+	if failure == nil && !onHost { // a file on a host does not outlive its Cluster
 		if err := own.keep(ctx); err != nil {
 			return 0, err
 		}
@@ -95,11 +97,11 @@ func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, own *tokens) (listing, error) {
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Minute)
 	defer cancel()
-	b, err := r.Storage.Open(ctx, cp)
+	b, err := r.Storage.Store(ctx, cp)
 	if err != nil {
 		return listing{}, err
 	}
-	out := listing{bucket: b}
+	out := listing{store: b}
 	if out.all, err = b.List(ctx, ""); err != nil {
 		return listing{}, err
 	}
@@ -132,7 +134,10 @@ func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 }
 
 // hashOf returns the token hash in the metadata of a file.
-func (r *Reconciler) hashOf(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b *bucket.Bucket, o bucket.Object) (string, error) {
+func (r *Reconciler) hashOf(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b storage.Store, o bucket.Object) (string, error) {
+	if o.HostPath != "" {
+		return "", nil
+	}
 	key := struct {
 		controlPlane   types.UID
 		name           string
@@ -168,7 +173,7 @@ func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlP
 			errs = append(errs, client.IgnoreNotFound(r.Client.Delete(ctx, s, client.Preconditions{UID: &s.UID, ResourceVersion: &s.ResourceVersion})))
 		case conditions.IsTrue(s, controlplanev1.SnapshotAvailableCondition) && !contains(found.all, s.Status.File):
 			// The snapshot may have been taken since the listing.
-			if _, err := found.bucket.Stat(ctx, s.Status.File); errors.Is(err, bucket.ErrNotFound) || errors.Is(err, bucket.ErrInvalidName) {
+			if _, err := found.store.Stat(ctx, s.Status.File); errors.Is(err, bucket.ErrNotFound) || errors.Is(err, bucket.ErrInvalidName) {
 				errs = append(errs, r.report(ctx, s, bucket.Object{}, err))
 			}
 		case conditions.GetReason(s, controlplanev1.SnapshotAvailableCondition) == controlplanev1.SnapshotFileMissingReason && contains(found.own, s.Status.File):
@@ -179,7 +184,7 @@ func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlP
 		if slices.ContainsFunc(known.Items, func(s controlplanev1.RKE2Snapshot) bool { return names(&s, cp, o.Name) }) {
 			continue
 		}
-		if _, err := found.bucket.Stat(ctx, o.Name); errors.Is(err, bucket.ErrNotFound) {
+		if _, err := found.store.Stat(ctx, o.Name); errors.Is(err, bucket.ErrNotFound) {
 			continue // deleted with its RKE2Snapshot since the listing
 		}
 		errs = append(errs, r.Client.Create(ctx, &controlplanev1.RKE2Snapshot{
@@ -189,6 +194,24 @@ func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlP
 			},
 			Spec: controlplanev1.RKE2SnapshotSpec{ClusterName: cluster, File: o.Name},
 		}))
+	}
+	return errors.Join(errs...)
+}
+
+// forgetHost reports the snapshots on a host as unusable once the control plane no longer has a single server.
+func (r *Reconciler) forgetHost(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, cluster string) error {
+	if desired.KeepsSnapshotsOnHost(cp) {
+		return nil
+	}
+	known := &controlplanev1.RKE2SnapshotList{}
+	if err := r.Client.List(ctx, known, client.InNamespace(cp.Namespace)); err != nil {
+		return fmt.Errorf("failed to list RKE2Snapshots: %w", err)
+	}
+	var errs []error
+	for i := range known.Items {
+		if s := &known.Items[i]; s.Spec.ClusterName == cluster && s.Status.OnHost && !annotations.HasPaused(s) {
+			errs = append(errs, r.report(ctx, s, bucket.Object{}, storage.ErrNoBucket))
+		}
 	}
 	return errors.Join(errs...)
 }

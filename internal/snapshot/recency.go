@@ -14,7 +14,9 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/filename"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/optimistic"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 )
@@ -48,7 +50,7 @@ func judge(cp *controlplanev1.RKE2ControlPlane, own []bucket.Object, now time.Ti
 	for _, o := range own {
 		// The file of a host with a wrong clock must not hide that later snapshots are missing.
 		if taken := filename.TakenAt(o.Name); taken.Before(now.Add(grace)) {
-			out.newest = &controlplanev1.NewestSnapshotStatus{File: o.Name, TakenAt: metav1.NewTime(taken.UTC())}
+			out.newest = &controlplanev1.NewestSnapshotStatus{File: o.Name, TakenAt: metav1.NewTime(taken.UTC()), OnHost: o.HostPath != ""}
 			break
 		}
 	}
@@ -62,18 +64,23 @@ func judge(cp *controlplanev1.RKE2ControlPlane, own []bucket.Object, now time.Ti
 		return out.with(cp, metav1.ConditionFalse, controlplanev1.InvalidScheduleReason,
 			fmt.Sprintf("RKE2 takes no snapshots, because spec.serverConfig.etcd.backupConfig.scheduleCron is not valid: %v", err))
 	}
-	found := "The bucket contains no snapshot of this cluster"
+	found, place, errorsToSearch := "The bucket contains no snapshot of this cluster", "in the bucket", "S3 errors"
+	note := ""
+	if desired.KeepsSnapshotsOnHost(cp) {
+		found, place, errorsToSearch = "The host has no snapshot", "on the host", "errors about snapshots"
+		note = model.SnapshotsOnHostWarning
+	}
 	if out.newest != nil {
 		if next, err := deadline(schedule, out.newest.TakenAt.Time); err == nil && now.Before(next) {
-			return out.with(cp, metav1.ConditionTrue, controlplanev1.SnapshotRecentReason, "")
+			return out.with(cp, metav1.ConditionTrue, controlplanev1.SnapshotRecentReason, note)
 		}
-		found = "The newest snapshot in the bucket is from " + out.newest.TakenAt.Format(time.RFC3339)
+		found = "The newest snapshot " + place + " is from " + out.newest.TakenAt.Format(time.RFC3339)
 	}
 	if now.Before(first) {
 		return out.with(cp, metav1.ConditionTrue, controlplanev1.SnapshotNotDueReason, found+", and the first scheduled snapshot is not due yet")
 	}
 	return out.with(cp, metav1.ConditionFalse, controlplanev1.SnapshotOverdueReason,
-		found+", although a scheduled snapshot was due. Search the log of rke2-server on a server for S3 errors")
+		found+", although a scheduled snapshot was due. Search the log of rke2-server on a server for "+errorsToSearch)
 }
 
 // publish updates the metrics, and the status if it changes. The controller of the control

@@ -4,7 +4,7 @@
 //
 // Drover copies the data of an etcd member itself and does not request a snapshot from
 // RKE2. RKE2's request leaves a second file on the server, which no retention deletes,
-// and never ends without quorum.
+// and never ends without quorum. Only a single server without a bucket gets that request.
 package snapshot
 
 import (

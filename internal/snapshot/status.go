@@ -37,6 +37,7 @@ func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 			taken = o.Modified
 		}
 		s.Status.File = o.Name
+		s.Status.OnHost = o.HostPath != ""
 		s.Status.SizeBytes = o.Size
 		s.Status.TakenAt = metav1.NewTime(taken.UTC())
 		s.Status.TokenHash = o.Metadata[bucket.TokenHash]

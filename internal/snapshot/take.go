@@ -15,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
@@ -26,12 +27,16 @@ func fileOf(s *controlplanev1.RKE2Snapshot) string { return cmp.Or(s.Status.File
 // file returns the file of a snapshot, and takes the snapshot if there is none. After a
 // crash, the file is found by its name.
 func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane, own *tokens) (bucket.Object, error) {
-	b, err := r.Storage.Open(ctx, cp)
+	store, err := r.Storage.Store(ctx, cp)
 	if err != nil {
 		return bucket.Object{}, err
 	}
 	if name := fileOf(s); name != "" {
-		return b.Stat(ctx, name)
+		return store.Stat(ctx, name)
+	}
+	b, isBucket := store.(*bucket.Bucket)
+	if !isBucket {
+		return takeOnHost(ctx, s, cp, store.(*disk.Disk))
 	}
 	if err := own.keep(ctx); err != nil {
 		return bucket.Object{}, err
@@ -59,6 +64,24 @@ func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, c
 	return b.Stat(ctx, name)
 }
 
+// takeOnHost lets RKE2 take the snapshot. After a crash, a file with the same beginning may be that of an earlier
+// RKE2Snapshot, and only the clock of the host could tell. So the name also has a part of the UID.
+func takeOnHost(ctx context.Context, s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane, d *disk.Disk) (bucket.Object, error) {
+	base := fmt.Sprintf("%s-%.8s", baseName(s.Name, cp), s.UID)
+	existing, err := d.List(ctx, base+"-")
+	if err != nil {
+		return bucket.Object{}, err
+	}
+	if complete := bucket.Snapshots(existing); len(complete) > 0 {
+		return complete[0], nil
+	}
+	name, err := d.Save(ctx, base)
+	if err != nil {
+		return bucket.Object{}, err
+	}
+	return d.Stat(ctx, name)
+}
+
 // isScheduled reports whether a name begins like those of the cluster's scheduled snapshots.
 func isScheduled(cp *controlplanev1.RKE2ControlPlane, name string) bool {
 	return strings.HasPrefix(name, desired.SnapshotPrefix(cp)+desired.ScheduledSnapshotName(cp))
@@ -70,7 +93,8 @@ func isScheduled(cp *controlplanev1.RKE2ControlPlane, name string) bool {
 func baseName(snapshot string, cp *controlplanev1.RKE2ControlPlane) string {
 	prefix, scheduled := desired.SnapshotPrefix(cp), desired.ScheduledSnapshotName(cp)
 	for _, base := range []string{snapshot, "keep-" + snapshot} {
-		if !strings.HasPrefix(base, scheduled) && !strings.HasPrefix(scheduled, base+"-") {
+		looksLikeCopy := strings.HasPrefix(prefix+base+"-", bucket.CopyPrefix) && desired.KeepsSnapshotsOnHost(cp)
+		if !strings.HasPrefix(base, scheduled) && !strings.HasPrefix(scheduled, base+"-") && !looksLikeCopy {
 			return prefix + base
 		}
 	}

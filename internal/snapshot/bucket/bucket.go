@@ -94,6 +94,8 @@ type Object struct {
 	// Metadata are the labels of the upload, with lower-case keys. List leaves
 	// Metadata empty, because S3 returns the labels only for single objects.
 	Metadata map[string]string
+	// HostPath is the path of a file that is on the disk of a server, and empty in a bucket.
+	HostPath string
 }
 
 // Bucket provides access to the snapshots in one folder of a bucket. A Bucket is

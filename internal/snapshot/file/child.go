@@ -34,6 +34,8 @@ type task struct {
 	In, Out string
 	// Sealed replaces the bootstrap data in Out, unless empty.
 	Sealed []byte
+	// Stays is the Node of a server that Out keeps, empty for none.
+	Stays string
 	// Memory in bytes and processor time are far more than an intact database needs.
 	// A slow disk or a busy host uses no processor time.
 	Memory int64
@@ -178,7 +180,7 @@ func (t task) carryOut(allow func(bytes int64)) (answer, error) {
 	if err != nil || t.Out == "" {
 		return a, err
 	}
-	return answer{}, explainFull(d.writeCopy(t.Out, a.Facts, t.Sealed, time.Now()))
+	return answer{}, explainFull(d.writeCopy(t, a.Facts, time.Now()))
 }
 
 // watch ends the child process at its limits.

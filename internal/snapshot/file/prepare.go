@@ -35,9 +35,9 @@ const (
 // The copy has no history, no free pages and no alarms, so a database that was at its
 // quota accepts writes again. The copy also lacks the Nodes of servers; see
 // previousServers. If Prepare fails, out is not written.
-func Prepare(ctx context.Context, in, out string) error { return prepare(ctx, in, out, nil) }
+func Prepare(ctx context.Context, in, out string) error { return prepare(ctx, in, out, nil, "") }
 
-func prepare(ctx context.Context, in, out string, sealed []byte) error {
+func prepare(ctx context.Context, in, out string, sealed []byte, stays string) error {
 	size, err := verify(ctx, in)
 	if err != nil {
 		return err
@@ -53,6 +53,7 @@ func prepare(ctx context.Context, in, out string, sealed []byte) error {
 	defer func() { _ = os.Remove(partial) }()
 	copying := newTask(in, partial, size)
 	copying.Sealed = sealed
+	copying.Stays = stays
 	if _, err := copying.run(ctx); err != nil {
 		return fmt.Errorf("failed to copy the snapshot: %w", err)
 	}
@@ -63,12 +64,12 @@ func prepare(ctx context.Context, in, out string, sealed []byte) error {
 }
 
 // previousServers returns the keys that tie the name of a server to its host. A restore
-// replaces all servers. A new host with an old name would be refused for its password
+// replaces all servers but the one that stays. A new host with an old name would be refused for its password
 // (k3s-io/k3s: pkg/nodepassword), or would inherit the provider ID of the old host.
-func previousServers(nodes []Node) map[string]bool {
+func previousServers(nodes []Node, stays string) map[string]bool {
 	keys := map[string]bool{}
 	for _, n := range nodes {
-		if n.Server {
+		if n.Server && n.Name != stays {
 			keys[nodePrefix+n.Name] = true
 			keys["/registry/secrets/kube-system/"+n.Name+".node-password.rke2"] = true
 			keys[leasePrefix+"kube-node-lease/"+n.Name] = true
@@ -79,7 +80,8 @@ func previousServers(nodes []Node) map[string]bool {
 }
 
 // writeCopy writes a new database without a checksum.
-func (d *database) writeCopy(path string, facts Facts, sealed []byte, now time.Time) error {
+func (d *database) writeCopy(t task, facts Facts, now time.Time) error {
+	path, sealed := t.Out, t.Sealed
 	// The list of free pages is not part of etcd's files. appendChecksum syncs the file.
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
 		Timeout: openTimeout, PageSize: d.tx.DB().Info().PageSize, NoFreelistSync: true, NoSync: true, NoGrowSync: true,
@@ -87,7 +89,7 @@ func (d *database) writeCopy(path string, facts Facts, sealed []byte, now time.T
 	if err != nil {
 		return err
 	}
-	w, omitted := &writer{db: db}, previousServers(facts.Nodes)
+	w, omitted := &writer{db: db}, previousServers(facts.Nodes, t.Stays)
 	err = d.tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		if err := w.begin(name); err != nil {
 			return err

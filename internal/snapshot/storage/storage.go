@@ -1,4 +1,4 @@
-// Package storage opens the bucket that a control plane keeps its snapshots in.
+// Package storage opens the bucket or the disk on which a control plane keeps its snapshots.
 package storage
 
 import (
@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/input/text"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/snapshot/disk"
 )
 
 // field is the field of a control plane with the bucket.
@@ -35,6 +36,8 @@ type Storage struct {
 	CrossNamespaceReferences bool
 	// CloudRole restricts the buckets that are opened without a credential Secret.
 	CloudRole CloudRole
+	// OpenDisk opens the disk of a single server. Nil means that there are only buckets.
+	OpenDisk func(context.Context, *controlplanev1.RKE2ControlPlane) (*disk.Disk, error)
 }
 
 // Open returns the bucket of a control plane. Open sends no request to the bucket. No

@@ -1,0 +1,143 @@
+// Package disk provides access to the snapshots on the host of a single server. RKE2's supervisor takes, lists and
+// deletes them. Only their content passes through a pod.
+package disk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/workload/connect"
+	"github.com/drover-project/drover/internal/workload/nodetask"
+	"github.com/drover-project/drover/internal/workload/supervisor"
+)
+
+// ErrNotOneServer means that the control plane has several servers, or none.
+var ErrNotOneServer = errors.New("snapshots without a bucket need exactly one server")
+
+// errMissing is bucket.ErrNotFound with another text.
+type errMissing struct{ name, node string }
+
+func (e errMissing) Error() string {
+	return fmt.Sprintf("the host of Node %s has no snapshot %q", e.node, e.name)
+}
+func (errMissing) Is(target error) bool { return target == bucket.ErrNotFound }
+
+// Supervisor is the part of supervisor.Client that a Disk needs.
+type Supervisor interface {
+	Snapshots(ctx context.Context) ([]supervisor.Snapshot, error)
+	SaveSnapshot(ctx context.Context, base string) (string, error)
+	DeleteSnapshot(ctx context.Context, name string) error
+}
+
+// Disk is RKE2's directory for snapshots on one host. Its methods are those of a bucket.Bucket.
+type Disk struct {
+	// Machine and Node name the server.
+	Machine, Node string
+	Supervisor    Supervisor
+	Cluster       nodetask.Streams
+}
+
+// Opener opens the disks of servers.
+type Opener struct {
+	// Live reads without a cache, and Cached with one.
+	Live, Cached client.Reader
+	Connector    *connect.Connector
+}
+
+// Open returns the disk of the only server, if its API responds. That proves the quorum, without which a request for
+// snapshots would keep the supervisor busy permanently.
+func (o Opener) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (*Disk, error) {
+	s, err := scope.Load(ctx, o.Live, o.Cached, cp)
+	if err != nil {
+		return nil, err
+	}
+	if len(s.Machines) != 1 {
+		return nil, fmt.Errorf("%w, and the control plane has %d", ErrNotOneServer, len(s.Machines))
+	}
+	m := s.Machines[s.Names()[0]]
+	if !m.Status.NodeRef.IsDefined() {
+		return nil, fmt.Errorf("the status of Machine %s names no Node yet", m.Name)
+	}
+	session, err := o.Connector.Open(ctx, s)
+	if err == nil {
+		_, err = session.Workload.Node(ctx, m.Status.NodeRef.Name)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("snapshots on the host need the API of the cluster: %w", err)
+	}
+	client, err := o.Connector.Supervisor(ctx, s, m.Name)
+	return &Disk{Machine: m.Name, Node: m.Status.NodeRef.Name, Supervisor: client, Cluster: session.Workload}, err
+}
+
+// List returns the files whose names begin with a prefix.
+func (d *Disk) List(ctx context.Context, prefix string) ([]bucket.Object, error) {
+	files, err := d.Supervisor.Snapshots(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("failed to list the snapshots on Node %s: %w", d.Node, err)
+	}
+	var out []bucket.Object
+	for _, f := range files {
+		if strings.HasPrefix(f.Name, prefix) {
+			out = append(out, bucket.Object{Name: f.Name, Size: f.Size, Modified: f.Created, HostPath: f.Path, Metadata: map[string]string{bucket.NodeName: d.Node}})
+		}
+	}
+	return out, nil
+}
+
+// Stat returns one file. The error is bucket.ErrNotFound if there is none.
+func (d *Disk) Stat(ctx context.Context, name string) (bucket.Object, error) {
+	files, err := d.List(ctx, name)
+	if err != nil {
+		return bucket.Object{}, err
+	}
+	if i := slices.IndexFunc(files, func(o bucket.Object) bool { return o.Name == name }); i >= 0 {
+		return files[i], nil
+	}
+	return bucket.Object{}, errMissing{name, d.Node}
+}
+
+// Save takes a snapshot, and returns the name of its file, which begins with base.
+func (d *Disk) Save(ctx context.Context, base string) (string, error) {
+	name, err := d.Supervisor.SaveSnapshot(ctx, base)
+	if err != nil {
+		return "", fmt.Errorf("failed to take a snapshot on Node %s: %w", d.Node, err)
+	}
+	return name, nil
+}
+
+// Get copies the content of a file.
+func (d *Disk) Get(ctx context.Context, name string, w io.Writer) error {
+	o, err := d.Stat(ctx, name)
+	if err != nil {
+		return err
+	}
+	return nodetask.Fetch(ctx, d.Cluster, d.Node, o.HostPath, o.Size, w)
+}
+
+// PutBeside copies a local file into the directory of another file, and returns its path on the host.
+func (d *Disk) PutBeside(ctx context.Context, other bucket.Object, name, local string) (string, error) {
+	target := path.Join(path.Dir(other.HostPath), name)
+	return target, nodetask.Store(ctx, d.Cluster, d.Node, target, local)
+}
+
+// Delete deletes a file, if it exists. Only a listed name reaches RKE2, which would follow a path out of its directory.
+func (d *Disk) Delete(ctx context.Context, name string) error {
+	_, err := d.Stat(ctx, name)
+	if err == nil {
+		err = d.Supervisor.DeleteSnapshot(ctx, name)
+	}
+	if err != nil && !errors.Is(err, bucket.ErrNotFound) {
+		return fmt.Errorf("failed to delete snapshot %s on Node %s: %w", name, d.Node, err)
+	}
+	return nil
+}
