@@ -137,6 +137,9 @@ func interval(s situation) time.Duration {
 	if r := run.observation.Rotation; r != nil && r.Workers.Value.Busy {
 		sooner(2 * followInterval)
 	}
+	if run.observation.WorkerRestarts.IsBusy() {
+		sooner(recheckInterval) // also while the wait is for something else
+	}
 	sooner(s.unpublished)
 	sooner(s.verdictDue)
 	return after

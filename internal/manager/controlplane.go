@@ -33,6 +33,7 @@ import (
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/rotation"
 	"github.com/drover-project/drover/internal/snapshot"
+	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
@@ -61,6 +62,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	connector.Kubeconfigs = &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("rke2-control-plane-controller"), mgr.GetScheme())
 	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CloudRole: o.CloudRole, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
+	buckets.OpenDisk = disk.Opener{Live: mgr.GetAPIReader(), Cached: mgr.GetClient(), Connector: connector}.Open
 	observing := observe.Options{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
 		DryRuns: mgr.GetClient(), DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader(), o.bootstrapData()).Restore,

@@ -80,6 +80,10 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 		Node: s.node(), HealthTimeoutSeconds: healthTimeoutSeconds(s.ControlPlane),
 		Restart: to.Restart, OnlyRestart: desired.OnlyRestarts(from, to), Sequence: s.sequence,
 	}
+	r.RestoresOnFailure = !r.OnlyRestart && restoresOnFailure(s.ControlPlane, s.sequence)
+	if r.Reboots() {
+		r.BootID = bootID(s.Machine)
+	}
 	before, _ := RecordOf(s.Machine)
 	repeats := before.State == model.ChangeBlocked && before.Digest == r.Digest
 	if repeats && from.Version != to.Version {
@@ -116,7 +120,10 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *ChangeRecord,
 		r.State = model.ChangeSucceeded
 		return nil
 	}
-	r.NeedsDrain = version.ChangesMinor(change.From, change.To)
+	r.NeedsDrain = r.Reboots() || (version.ChangesMinor(change.From, change.To) && !r.Restores())
+	if r.Reboots() {
+		change.Reboot.Age = c.now().Sub(s.ControlPlane.Spec.Rollout.RebootAfter.Time)
+	}
 	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
 	if err != nil {
 		return err

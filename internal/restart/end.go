@@ -36,11 +36,15 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 		return err
 	}
 	adopt := func(*clusterv1.Machine) {}
-	if outcome == model.Applied && s.IsServer() {
+	switch {
+	case outcome != model.Applied:
+	case s.IsServer():
 		var err error
 		if adopt, err = c.apply(ctx, s, r); err != nil {
 			return err
 		}
+	default:
+		adopt = func(m *clusterv1.Machine) { r.mark(m, c.now()) }
 	}
 	err := c.patchMachine(ctx, s, func(m *clusterv1.Machine) {
 		adopt(m)

@@ -9,6 +9,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/nodetask"
@@ -55,7 +56,14 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	if err != nil {
 		return err
 	}
-	if err := c.patchMachine(ctx, s, r.store); err != nil || r.Step != model.StepPrepare || r.State == model.ChangeRunning {
+	store := r.store
+	if r.State == needless {
+		store = func(m *clusterv1.Machine) {
+			r.at(model.StepPrepare, model.ChangeSucceeded, r.Message).store(m)
+			m.Annotations[controlplanev1.RebootedAfterAnnotation] = r.Restart.Reboot
+		}
+	}
+	if err := c.patchMachine(ctx, s, store); err != nil || r.Step != model.StepPrepare || r.State == model.ChangeRunning {
 		return err
 	}
 	return nodetask.Remove(ctx, cluster.Client(), s.node()) // the Secret of the task is no longer needed
@@ -87,6 +95,8 @@ func Prepared(ctx context.Context, cluster *workload.Cluster, task nodetask.Task
 		return model.ChangeRunning, result.Message, err
 	case nodetask.Succeeded:
 		return model.ChangeSucceeded, result.Message, err
+	case nodetask.Needless:
+		return needless, result.Message, err
 	case nodetask.Absent:
 		if result.Message == "" {
 			result.Message = "the pod of the task was deleted, or has ended without a result"

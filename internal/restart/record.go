@@ -30,7 +30,7 @@ type ChangeRecord struct {
 	Digest  string `json:"digest"`
 	// Sequence is the value of controlplanev1.SequenceAnnotation after the change, 0 for none.
 	Sequence int `json:"sequence,omitzero"`
-	// NeedsDrain is true if the minor version changes.
+	// NeedsDrain is true if the minor version changes, or the host reboots.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
 	// DrainEndsAt is when the timeout of the drain ends, zero for never. DrainEndsAt is for messages only.
 	DrainEndsAt metav1.Time `json:"drainEndsAt,omitzero"`
@@ -42,7 +42,11 @@ type ChangeRecord struct {
 	Empty bool `json:"empty,omitzero"`
 	// HealthTimeoutSeconds is how long the host waits for a healthy RKE2.
 	HealthTimeoutSeconds int `json:"healthTimeoutSeconds"`
-	// Restart is what the restart rotates. OnlyRestart is true if the release and the configuration stay.
+	// RestoresOnFailure is true if the host was allowed to go back to its snapshot.
+	RestoresOnFailure bool `json:"restoresOnFailure,omitzero"`
+	// BootID is what the Machine showed when a reboot was prepared.
+	BootID string `json:"bootID,omitzero"`
+	// Restart is what the restart does beside the change. OnlyRestart is true if the release and the configuration stay.
 	Restart     desired.Restart `json:"restart,omitzero"`
 	OnlyRestart bool            `json:"onlyRestart,omitzero"`
 }
@@ -64,12 +68,26 @@ func (r ChangeRecord) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPl
 	if r.Digest != to.Digest() {
 		return false
 	}
-	return r.Step == model.StepSwitch || r.IsRotation() || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp)
+	if r.Step == model.StepSwitch || r.IsRotation() {
+		return true
+	}
+	// A host must not keep a confirmation that the user has withdrawn, or that was for a single server.
+	hasConfirmation := r.OnlyRestart || r.Step == model.StepEnded || r.RestoresOnFailure == restoresOnFailure(cp, r.Sequence)
+	return hasConfirmation && r.HealthTimeoutSeconds == healthTimeoutSeconds(cp)
+}
+
+// restoresOnFailure reports whether a host may go back to its snapshot. A worker has no sequence.
+func restoresOnFailure(cp *controlplanev1.RKE2ControlPlane, sequence int) bool {
+	return sequence > 0 && desired.RestoresOnFailure(cp)
 }
 
 // OverdueAfter returns how long StepSwitch can last on a working host.
 func (r ChangeRecord) OverdueAfter() time.Duration {
-	return nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
+	longest := nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
+	if r.RestoresOnFailure || r.Restores() {
+		return longest + nodetask.ResetTime
+	}
+	return longest
 }
 
 // LateAfter returns how long StepSwitch usually lasts at most, with a stop of RKE2 and a revert.

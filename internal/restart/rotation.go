@@ -44,11 +44,12 @@ func States(s *scope.Scope, m *clusterv1.Machine, now time.Time) (from, to desir
 	return desired.State{Version: m.Spec.Version}, desired.State{Version: m.Spec.Version, Restart: restart}
 }
 
-// restartTask renders the Prepare of a rotation again. The error is a Refused if the user has to correct a Secret.
+// restartTask renders the Prepare of a rotation or a restore again. The error is a Refused if the user has to correct a Secret.
 func (c *Changer) restartTask(ctx context.Context, s *Subject, r ChangeRecord) (task nodetask.Task, err error) {
 	task = s.task(r, nodetask.Prepare)
 	task.HealthTimeout = time.Duration(r.HealthTimeoutSeconds) * time.Second
-	task.Change, err = c.render(ctx, s, desired.State{Version: r.Version}, desired.State{Version: r.Version, Restart: r.Restart})
+	from, to := s.RecordedStates(r)
+	task.Change, err = c.render(ctx, s, from, to)
 	if fault := (*bootstrapdata.Wait)(nil); errors.As(err, &fault) {
 		err = nodetask.Refused{Reason: fault.Message}
 	}
@@ -59,14 +60,21 @@ func (c *Changer) restartTask(ctx context.Context, s *Subject, r ChangeRecord) (
 func (r ChangeRecord) IsRotation() bool { return r.Restart.Mark != "" }
 
 // OnlyRenews reports whether the change is the renewal of certificates in a rollout, and nothing else.
-func (r ChangeRecord) OnlyRenews() bool { return r.OnlyRestart && !r.IsRotation() }
+func (r ChangeRecord) OnlyRenews() bool {
+	return r.OnlyRestart && r.Restart.Certificates && !r.IsRotation()
+}
 
-// mark notes on the Machine what the restart has rotated. at is the time of the restart.
+// mark notes on the Machine what the restart has done. at is the time of the restart.
 func (r ChangeRecord) mark(m *clusterv1.Machine, at time.Time) {
 	// After a failure, a healthy API server may still use the previous keys, and the next round would make Secrets unreadable.
 	if r.IsRotation() && r.State == model.ChangeSucceeded {
 		m.Annotations[controlplanev1.RotatedAnnotation] = r.Restart.Mark
 	}
+	if r.Reboots() && r.State == model.ChangeSucceeded {
+		m.Annotations[controlplanev1.RebootedAfterAnnotation] = r.Restart.Reboot
+	}
+	// Only a worker has this annotation, and gets new certificates at each start.
+	delete(m.Annotations, controlplanev1.WorkerCertificatesExpiryAnnotation)
 	if r.Restart.Certificates {
 		m.Annotations[controlplanev1.CertificatesRenewedAtAnnotation] = at.UTC().Format(time.RFC3339)
 	}

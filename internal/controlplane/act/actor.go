@@ -155,6 +155,8 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 		return a.takeSlot(ctx, s, observed)
 	case model.ReleaseSlot:
 		return a.releaseSlot(ctx, s, observed)
+	case model.PrepareWorker:
+		return refuseIfOutdated(a.Changer.PrepareWorker(ctx, s, act.Machine, act.Reboots))
 	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
 		return a.change(ctx, s, action)
 	default:

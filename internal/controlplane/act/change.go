@@ -15,13 +15,14 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/workload"
 )
 
 // Follow updates the records of changes in place and of operations, in the API and in the scope. Follow
 // does nothing that needs a decision.
 func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
-	errs := []error{a.rotations().Follow(ctx, s), a.restores().KeepIdentity(ctx, s)}
+	errs := []error{a.rotations().Follow(ctx, s), a.restores().KeepIdentity(ctx, s), a.Changer.FollowWorkers(ctx, s)}
 	for _, name := range s.Names() {
 		before, _ := restart.RecordOf(s.Machines[name])
 		if s.Paused() || annotations.HasPaused(s.Machines[name]) {
@@ -55,10 +56,15 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 	case model.PrepareChange:
 		subject = restart.Server(s, act.Machine)
 		from, to := states(act.OnlyRenews)
+		if act.Reboots {
+			from, to = subject.StatesFor(restart.Reboot(s.ControlPlane), subject.Machine.Spec.Version)
+		} else if act.Restores {
+			from, to = subject.StatesFor(restart.Restore(s.Operation), restore.HostVersion(s))
+		}
 		err = a.Changer.Prepare(ctx, subject, from, to)
 	case model.AnnounceRestart:
 		subject = restart.Server(s, act.Machine)
-		if prepared, _ := restart.RecordOf(subject.Machine); prepared.OnlyRestart {
+		if prepared, _ := restart.RecordOf(subject.Machine); prepared.OnlyRestart || prepared.Restores() {
 			subject.Previous = revert.PreviousOfNew(s, act.Machine, a.Now())
 		} else {
 			subject.Previous = revert.Previous(s, act.Machine, a.Now())
@@ -71,6 +77,9 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 		subject = restart.Server(s, act.Machine)
 		prepared, _ := restart.RecordOf(subject.Machine)
 		_, to := states(prepared.OnlyRenews())
+		if prepared.Reboots() || prepared.Restores() {
+			_, to = subject.RecordedStates(prepared)
+		}
 		err = a.Changer.Switch(ctx, subject, to)
 	case model.AllowRemediation:
 		subject = restart.Server(s, act.Machine)
@@ -85,7 +94,12 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 	if subject.Config != nil {
 		s.Newer = append(s.Newer, subject.Config)
 	}
-	if apierrors.IsConflict(err) || errors.Is(err, workload.ErrNotConnected) {
+	return refuseIfOutdated(err)
+}
+
+// refuseIfOutdated returns a refusal for an error that the next observation explains.
+func refuseIfOutdated(err error) error {
+	if apierrors.IsConflict(err) || errors.Is(err, workload.ErrNotConnected) || errors.Is(err, restart.ErrWorkerChanged) {
 		return refuse("%v", err)
 	}
 	return err

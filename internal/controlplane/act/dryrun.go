@@ -42,15 +42,20 @@ func (d DryRun) Restore(ctx context.Context, s *scope.Scope) error {
 	ctx = logr.NewContext(ctx, logr.Discard()) // each attempt would log the warnings of admission
 	steps := []func(*scope.Scope) error{
 		func(s *scope.Scope) error { return a.restores().AdoptIdentity(ctx, s) },
-		func(s *scope.Scope) error { return d.bootstrapData(ctx, s) },
-		func(s *scope.Scope) error {
-			return a.createMachine(ctx, s, model.Observation{}, model.CreateMachine{Purpose: model.Restored})
-		},
-		func(s *scope.Scope) error {
-			return progress.Writer{Client: a.Client}.End(ctx, s, s.Operation, record.Completed, "")
-		},
 	}
-	for _, name := range s.Names() {
+	var replaced []string
+	if !op.RestoresOnHost() {
+		replaced = s.Names()
+		steps = append(steps,
+			func(s *scope.Scope) error { return d.bootstrapData(ctx, s) },
+			func(s *scope.Scope) error {
+				return a.createMachine(ctx, s, model.Observation{}, model.CreateMachine{Purpose: model.Restored})
+			})
+	}
+	steps = append(steps, func(s *scope.Scope) error {
+		return progress.Writer{Client: a.Client}.End(ctx, s, s.Operation, record.Completed, "")
+	})
+	for _, name := range replaced {
 		steps = append(steps,
 			func(s *scope.Scope) error { return a.deleteMachine(ctx, s, model.DeleteMachine{Machine: name}) },
 			func(s *scope.Scope) error {

@@ -60,6 +60,12 @@ func (a *Actor) rotate(ctx context.Context, s *scope.Scope, seen *model.Rotation
 // completeRestore first allows writes of Secrets: the restored data may come from a rotation of keys, also of another cluster.
 func (a *Actor) completeRestore(ctx context.Context, s *scope.Scope, name string) error {
 	if op := s.Operation; op.Is(record.Restores) && op.Name == name && op.Phase() == record.Started {
+		// Until the host has reported success, the cluster may go back to its present token.
+		if op.RestoresOnHost() {
+			if err := a.restores().AdoptIdentity(ctx, s); err != nil {
+				return err
+			}
+		}
 		if err := a.rotations().Caller.OpenGate(ctx, s); errors.Is(err, workload.ErrNotConnected) {
 			return refuse("%v", err)
 		} else if err != nil {

@@ -8,9 +8,11 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/restore"
 )
 
 func inPlaceMode(cp *controlplanev1.RKE2ControlPlane) model.InPlaceMode {
@@ -40,9 +42,16 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 	// The end of a change writes the RKE2Config before the Machine, so a server may seem up-to-date in its last step.
 	isUnfinished := !seen.UpToDate() || r.Step == model.StepSwitch
 	needed := seen.RestartDue || (isUnfinished && len(seen.ReplacementReasons) == 0)
+	isDesired := needed && r.LeadsTo(to, s.ControlPlane)
+	switch {
+	case r.Reboots():
+		isDesired = r.IsRequestedReboot(s.ControlPlane, m)
+	case r.Restores():
+		isDesired = r.Restart == restart.Restore(s.Operation) && (s.Operation.Phase() == record.Started || r.Version == restore.HostVersion(s))
+	}
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
-		Desired:          needed && r.LeadsTo(to, s.ControlPlane),
+		Desired: isDesired, Reboots: r.Reboots(), Restores: r.Restores(), RestoresOnFailure: r.RestoresOnFailure,
 		OnlyRenews:       r.OnlyRenews() && r.LeadsTo(from, s.ControlPlane),
 		SkipsRemediation: restart.SkipsRemediation(m),
 	}

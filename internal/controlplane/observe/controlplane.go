@@ -58,15 +58,16 @@ func datastore(s *scope.Scope) model.Datastore {
 // problems returns errors in the spec that block the replacement of healthy
 // servers. Objects that another provider or an older release stored can have
 // such errors.
-func problems(cp *controlplanev1.RKE2ControlPlane, machines []model.Machine) []string {
+func problems(cp *controlplanev1.RKE2ControlPlane, observed *model.Observation) []string {
 	var out []string
 	if t := cp.Spec.RolloutTypeOrDefault(); t != controlplanev1.RollingUpdateStrategyType {
 		out = append(out, fmt.Sprintf("the type %q of the rollout strategy is unknown: set the type to RollingUpdate or remove the field", t))
 	}
 	mode := inPlaceMode(cp)
 	needsReplacement := func(m model.Machine) bool { return len(m.ReplacementReasons) > 0 }
-	fallsBackToReplacement := mode == model.InPlacePrefer && slices.ContainsFunc(machines, needsReplacement)
-	replaces := mode == model.InPlaceNever || fallsBackToReplacement
+	fallsBackToReplacement := mode == model.InPlacePrefer && slices.ContainsFunc(observed.Machines, needsReplacement)
+	onlyReboots := observed.HasRebootDue() && !observed.HasOutdated()
+	replaces := (mode == model.InPlaceNever && !onlyReboots) || fallsBackToReplacement
 	if replaces && cp.Spec.MaxSurgeOrDefault() == 0 && cp.Spec.ReplicasOrDefault() == 1 {
 		out = append(out, "maxSurge of the rollout strategy is 0, and the replacement of the only server would delete all data: "+
 			"set maxSurge to 1, and provide a second host for the rollout")

@@ -72,6 +72,9 @@ func (o *Observer) durations(s *scope.Scope, observed *model.Observation, health
 			facts["removal requested "+m.UID] = &m.Node.Value.RemovalRequestedFor
 		}
 	}
+	if r := observed.Restore; r != nil && r.OnHost && !observed.WorkloadObserved() {
+		facts["restore without API "+r.Name] = &r.WithoutAPIFor
+	}
 	if outage := observed.Cluster.EndpointOutage; outage != nil {
 		facts["endpoint down"] = &outage.For
 	}

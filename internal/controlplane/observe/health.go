@@ -38,7 +38,7 @@ type healthyPeriod struct {
 // health reads the health during a rollout, and while a later wave depends on it. An idle control plane costs no request.
 func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed model.Observation, compared revert.Comparison) healthReading {
 	watched := o.Watched != nil && o.Watched(s.ControlPlane)
-	if !observed.HasOutdated() && !watched && !desired.HasSlot(s.ControlPlane) {
+	if !observed.NeedsRollout() && !watched && !desired.HasSlot(s.ControlPlane) {
 		return healthReading{}
 	}
 	facts := healthSettings(s.ControlPlane)

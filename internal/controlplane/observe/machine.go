@@ -74,6 +74,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 	deletion(m, &out)
 	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
 	out.RestartDue = restart.IsDue(s, m)
+	out.RebootDue = desired.IsRebootDue(s.ControlPlane, m, o.Now()) && !out.Deleting
 	out.Change = change(s, m, &out)
 	out.Irreversible = isIrreversible(s, out.RunningVersion())
 	for _, d := range compared.Differences {

@@ -106,7 +106,10 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	addKubeProxies(ctx, s, w, &observed)
 	countRemaining(ctx, w, &observed)
 	o.findProtected(ctx, s, w, &observed)
-	observed.ControlPlane.Problems = problems(s.ControlPlane, observed.Machines)
+	if err := o.workerRestarts(ctx, s, &observed); err != nil {
+		return model.Observation{}, err
+	}
+	observed.ControlPlane.Problems = problems(s.ControlPlane, &observed)
 	observed.ControlPlane.Initialized = observed.ControlPlane.Initialized || w.hasServer()
 	observed.ControlPlane.NetworkOptional = networkOptional(s, w)
 	observed.Etcd = o.etcd(ctx, s, w)
@@ -132,7 +135,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	o.slowJoins(ctx, s, &observed)
 	switch {
 	case s.Operation.Is(record.Restores):
-		if s.Operation.Phase() == record.Verified {
+		if s.Operation.Phase() == record.Verified && !s.Operation.RestoresOnHost() {
 			observed.Cluster.BootstrapData = o.restoredBootstrapData(ctx, s)
 		}
 	case awaitsFirstServer(observed):

@@ -29,6 +29,10 @@ func (o *Observer) rolloutSnapshot(ctx context.Context, s *scope.Scope, machines
 		return nil
 	}
 	name := desired.RolloutSnapshotName(s.ControlPlane, s.Cluster.Name, outdated, s.Configs, o.Now())
+	if s.ControlPlane.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil && slices.ContainsFunc(machines, needsNewHost(s)) {
+		const why = "the server is replaced for this change, and a snapshot on its host would be deleted with the host: set a bucket"
+		return &model.RolloutSnapshot{Name: name, Requested: true, Available: unhealthy(why, o.Now())}
+	}
 	list := &controlplanev1.RKE2SnapshotList{}
 	err := o.Live.List(ctx, list, client.InNamespace(s.ControlPlane.Namespace),
 		client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.HasLabels{controlplanev1.RolloutSnapshotLabel})
@@ -43,6 +47,15 @@ func (o *Observer) rolloutSnapshot(ctx context.Context, s *scope.Scope, machines
 		return o.requiredSnapshot(ctx, s, fmt.Sprintf("%s-%d", name, attempt+1))
 	default:
 		return o.stateOf(last.Name, last, nil)
+	}
+}
+
+// needsNewHost returns a test for the servers that the rollout replaces.
+func needsNewHost(s *scope.Scope) func(model.Machine) bool {
+	mode := inPlaceMode(s.ControlPlane)
+	return func(m model.Machine) bool {
+		fallsBack := mode == model.InPlacePrefer && len(m.ReplacementReasons) > 0
+		return !m.UpToDate() && (mode == model.InPlaceNever || fallsBack)
 	}
 }
 

@@ -19,18 +19,29 @@ func (o *Observer) rotation(ctx context.Context, s *scope.Scope) *model.Rotation
 	if !s.Operation.Is(record.Rotations) {
 		return nil
 	}
-	workers := o.Workers
-	if workers == nil {
-		workers = &rotation.Workers{Changer: &restart.Changer{Client: onlyReads{Reader: o.Client}, Live: o.Live, Clusters: o.Connector.Clusters, Now: o.Now}}
-	}
 	out := rotation.Observer{
-		Caller: rotation.Caller{Live: o.Live, Connector: o.Connector, Now: o.Now}, Workers: workers,
+		Caller: rotation.Caller{Live: o.Live, Connector: o.Connector, Now: o.Now}, Workers: o.workers(),
 		DryRuns: o.DryRuns, ManagesItself: o.restores().ManagesItself(ctx, s),
 	}.Observe(ctx, s)
 	if out.Snapshot != nil {
 		out.Snapshot = o.requiredSnapshot(ctx, s, out.Snapshot.Name)
 	}
 	return out
+}
+
+// workerRestarts adds the workers that have to reboot or to renew their certificates.
+func (o *Observer) workerRestarts(ctx context.Context, s *scope.Scope, observed *model.Observation) (err error) {
+	if observed.ControlPlane.Initialized && !isDeleted(*observed) {
+		observed.WorkerRestarts, err = o.workers().Changer.ObserveWorkers(ctx, s)
+	}
+	return err
+}
+
+func (o *Observer) workers() *rotation.Workers {
+	if o.Workers != nil {
+		return o.Workers
+	}
+	return &rotation.Workers{Changer: &restart.Changer{Client: onlyReads{Reader: o.Client}, Live: o.Live, Clusters: o.Connector.Clusters, Now: o.Now}}
 }
 
 // onlyReads is a client for code that does not write. The Reader hides the reading methods of the nil client.

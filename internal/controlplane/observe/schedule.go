@@ -17,7 +17,7 @@ func (o *Observer) schedule(s *scope.Scope, observed *model.Observation) {
 		out.ClosedWindow = &model.ClosedWindow{OpensAt: next.UTC(), Opening: window.Describe(next)}
 	}
 	facts := model.SlotFacts{IsTaken: desired.HasSlot(cp), HasChecks: len(cp.Spec.Rollout.HealthChecks) > 0}
-	if o.SlotState != nil && !desired.IsUnlimited(cp) && observed.HasOutdated() {
+	if o.SlotState != nil && !desired.IsUnlimited(cp) && observed.NeedsRollout() {
 		facts.InQueue = o.SlotState(cp)
 	}
 	out.Slot = observed.SlotFor(facts)

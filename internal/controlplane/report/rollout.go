@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -16,17 +17,23 @@ const (
 	maxReasons = 32
 )
 
+const rebootReason = "the host has to reboot (rollout.rebootAfter)"
+
 // rollout lists the servers that are to be changed or replaced, and the reasons, even if
 // the rollout is blocked. Nil if there is nothing to report.
 func (r reporter) rollout() *controlplanev1.RolloutStatus {
 	out := &controlplanev1.RolloutStatus{}
 	for _, name := range r.pending() {
 		m, ok := r.Observation.MachineByName(name)
-		if !ok || m.UpToDate() || len(out.Pending) == maxPending {
+		reasons := m.Outdated
+		if m.RebootDue {
+			reasons = append(slices.Clone(reasons), rebootReason)
+		}
+		if !ok || len(reasons) == 0 || len(out.Pending) == maxPending {
 			continue
 		}
 		out.Pending = append(out.Pending, controlplanev1.PendingReplacement{
-			Machine: name, Reasons: slices.Clone(m.Outdated[:min(len(m.Outdated), maxReasons)]),
+			Machine: name, Reasons: slices.Clone(reasons[:min(len(reasons), maxReasons)]),
 			Obstacles: slices.Clone(r.ReplacementReasons[name][:min(len(r.ReplacementReasons[name]), maxReasons)]),
 		})
 	}
@@ -76,4 +83,15 @@ func (r reporter) nextTime() time.Time {
 		}
 	}
 	return first
+}
+
+// reboots says how many hosts have to reboot.
+func (r reporter) reboots() string {
+	servers := 0
+	for _, m := range r.Observation.Machines {
+		if m.RebootDue {
+			servers++
+		}
+	}
+	return fmt.Sprintf("Rebooting hosts (servers left: %d, workers left: %d)", servers, r.Observation.WorkerRestarts.Reboots.Left)
 }

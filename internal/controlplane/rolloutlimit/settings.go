@@ -58,6 +58,9 @@ func specSettings(cp *controlplanev1.RKE2ControlPlane) wave.Settings {
 	if after, at := cp.Spec.Rollout.After, cp.Annotations[controlplanev1.RestartedAtAnnotation]; !after.IsZero() || at != "" {
 		out[wave.Restart] = digestOf(fmt.Append(nil, after.Unix(), at))
 	}
+	if reboot := desired.RebootRequest(cp); reboot != "" {
+		out[wave.Restart] = digestOf([]byte(out[wave.Restart] + reboot))
+	}
 	return out
 }
 
@@ -93,6 +96,9 @@ func runningSettings(s *scope.Scope, machines []model.Machine) wave.Settings {
 	var last [2]desired.State
 	for _, observed := range machines {
 		m := s.Machines[observed.Name]
+		if observed.RebootDue {
+			out[wave.Restart] = previous
+		}
 		if observed.UpToDate() || m == nil {
 			continue
 		}

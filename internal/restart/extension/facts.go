@@ -137,7 +137,10 @@ func (u *update) Facts() engine.Facts {
 	f.Update = u.d.compare(w)
 	f.Update.Paused = cmp.Or(f.Update.Paused, u.around.pausedSet)
 	f.Update.ClosedWindow = u.d.closedWindow(u.Now())
-	if r, ok := restart.RecordOf(w.machine); ok {
+	if r, ok := restart.RecordOf(w.machine); r.BelongsToRollout() {
+		f.Marked = false
+		f.Rival = "the worker reboots or renews its certificates"
+	} else if ok {
 		lasted := u.changer.Lasted(r)
 		f.Attempt = model.Change{
 			Step: r.Step, State: r.State, Message: r.Message, NeedsDrain: r.NeedsDrain, Retries: r.Retries,

@@ -100,7 +100,8 @@ func (e *Extension) keep(ctx context.Context, m *clusterv1.Machine) (bool, error
 // unfinished reports whether a worker without an update needs one: the spec that the host lacks is desired again, or
 // Cluster API's mark was removed during a change, which would leave the Node cordoned.
 func (w *worker) unfinished(d *deployment) bool {
-	_, changing := restart.RecordOf(w.machine)
+	r, recorded := restart.RecordOf(w.machine)
+	changing := recorded && !r.BelongsToRollout()
 	isDesiredAgain := w.behind && !w.superseded(d)
 	return changing || restart.LostRecord(w.machine) || isDesiredAgain
 }

@@ -53,6 +53,10 @@ func (s *settings) rolling(l *finding.List, path *field.Path) {
 	if s.rollout.SnapshotBefore != "" {
 		s.snapshots(l, path)
 	}
+	canRollBack := !s.hasSeveralServers && s.server.ExternalDatastoreSecret == nil && s.rollout.InPlace.Mode.Enabled()
+	if s.rollout.InPlace.RestoreOnFailure && !canRollBack {
+		l.Warn(path.Child("rollout", "inPlace", "restoreOnFailure"), "has no effect: only a single server with embedded etcd that is changed in place rolls itself back")
+	}
 }
 
 func isPathPattern(pattern string) bool {
@@ -66,8 +70,10 @@ func (s *settings) snapshots(l *finding.List, path *field.Path) {
 	switch {
 	case s.server.ExternalDatastoreSecret != nil:
 		l.Warn(given, "has no effect: the data are in the external datastore, so no snapshot is taken")
-	case s.server.Etcd.BackupConfig.S3 == nil:
-		l.Refuse(field.Required(server.Child("etcd", "backupConfig", "s3"), "a snapshot before a rollout needs a bucket: set the bucket, or remove "+given.String()))
+	case s.server.Etcd.BackupConfig.S3 != nil:
+	case s.hasSeveralServers || !s.rollout.InPlace.Mode.Enabled():
+		l.Refuse(field.Required(server.Child("etcd", "backupConfig", "s3"),
+			"a snapshot before a rollout needs a bucket, unless a single server is changed in place: set the bucket, or remove "+given.String()))
 	}
 }
 

@@ -29,6 +29,8 @@ type settings struct {
 	rollout             *controlplanev1.RolloutSpec
 	remediationStrategy *controlplanev1.RemediationStrategy
 	remediation         *controlplanev1.RemediationSpec
+	// hasSeveralServers is false for a template, whose topology chooses the number.
+	hasSeveralServers bool
 }
 
 func settingsOf(s *controlplanev1.RKE2ControlPlaneSpec) settings {
@@ -36,7 +38,7 @@ func settingsOf(s *controlplanev1.RKE2ControlPlaneSpec) settings {
 		config: &s.RKE2ConfigSpec, machineTemplate: &s.MachineTemplate, server: &s.ServerConfig,
 		manifests: s.ManifestsConfigMapReference, registrationMethod: s.RegistrationMethod,
 		registrationAddress: s.RegistrationAddress, rolloutStrategy: s.RolloutStrategy, rollout: &s.Rollout,
-		remediationStrategy: s.RemediationStrategy, remediation: &s.Remediation,
+		remediationStrategy: s.RemediationStrategy, remediation: &s.Remediation, hasSeveralServers: s.ReplicasOrDefault() > 1,
 	}
 }
 

@@ -83,6 +83,9 @@ func size(l *finding.List, spec *controlplanev1.RKE2ControlPlaneSpec) {
 	if n == 2 && embedded && mode.Enabled() {
 		l.Warn(specPath.Child("rollout", "inPlace", "mode"), "no server is changed in place, because the restart of one of 2 etcd members costs the quorum: use 1 or 3 replicas")
 	}
+	if n == 2 && embedded && !spec.Rollout.RebootAfter.IsZero() {
+		l.Warn(specPath.Child("rollout", "rebootAfter"), "no host reboots, because the reboot of one of 2 etcd members costs the quorum: use 1 or 3 replicas")
+	}
 	changesInPlace := mode == controlplanev1.InPlaceRequire || (n == 1 && mode.Enabled())
 	if spec.MaxSurgeOrDefault() > 0 || n > 2 || changesInPlace {
 		return

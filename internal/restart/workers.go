@@ -1,0 +1,179 @@
+package restart
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan/worker"
+)
+
+// maxCandidates limits the Nodes that one observation reads to find the next worker.
+const maxCandidates = 10
+
+// BelongsToRollout reports whether the record of a worker is a reboot or a renewal. An update always changes the spec.
+func (r ChangeRecord) BelongsToRollout() bool { return r.OnlyRestart }
+
+// workersOf returns the workers that a rollout can restart, by name. The Machines may belong to a cache.
+func workersOf(ctx context.Context, r client.Reader, s *scope.Scope) ([]*clusterv1.Machine, error) {
+	list := &clusterv1.MachineList{}
+	err := r.List(ctx, list, client.InNamespace(s.Cluster.Namespace),
+		client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, fmt.Errorf("failed to list the Machines of Cluster %s: %w", s.Cluster.Name, err)
+	}
+	var out []*clusterv1.Machine
+	for i := range list.Items {
+		if m := &list.Items[i]; desired.IsWorker(m) {
+			out = append(out, m)
+		}
+	}
+	slices.SortFunc(out, func(a, b *clusterv1.Machine) int { return cmp.Compare(a.Name, b.Name) })
+	return out, nil
+}
+
+func hasRolloutRecord(m *clusterv1.Machine) bool {
+	r, _ := RecordOf(m)
+	return r.BelongsToRollout()
+}
+
+// ObserveWorkers describes the workers that have to reboot or to renew their certificates, and only reads. Without such
+// workers, ObserveWorkers sends no request.
+func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.WorkerRestarts, error) {
+	all, err := workersOf(ctx, c.Client, s)
+	if err != nil {
+		return model.WorkerRestarts{}, err
+	}
+	var reboots, renewals []*clusterv1.Machine
+	for _, m := range all {
+		if !desired.IsLeftOut(m) && desired.IsRebootDue(s.ControlPlane, m, c.now()) {
+			reboots = append(reboots, m)
+		}
+		if !desired.IsLeftOut(m) && desired.IsWorkerRenewalDue(s.ControlPlane, m, c.now()) {
+			renewals = append(renewals, m)
+		}
+	}
+	out := model.WorkerRestarts{Reboots: model.WorkerQueue{Left: len(reboots)}, Renewals: model.WorkerQueue{Left: len(renewals)}}
+	if i := slices.IndexFunc(all, hasRolloutRecord); i >= 0 {
+		out.Current = c.rolloutWorker(s, all[i]).look(ctx).progress()
+		return out, nil
+	}
+	c.findNext(ctx, s, reboots, &out.Reboots)
+	c.findNext(ctx, s, renewals, &out.Renewals)
+	return out, nil
+}
+
+// findNext completes a queue. Workers that seem to be fit come first.
+func (c *Changer) findNext(ctx context.Context, s *scope.Scope, due []*clusterv1.Machine, queue *model.WorkerQueue) {
+	var likely, others []*clusterv1.Machine
+	for _, m := range due {
+		if w := c.rolloutWorker(s, m); conditions.IsTrue(m, clusterv1.MachineNodeReadyCondition) && w.frozen()+w.rival() == "" {
+			likely = append(likely, m)
+		} else {
+			others = append(others, m)
+		}
+	}
+	for _, m := range slices.Concat(likely, others)[:min(len(due), maxCandidates)] {
+		blocked, canBegin := c.rolloutWorker(s, m).look(ctx).obstacle()
+		if canBegin {
+			queue.Next = m.Name
+			queue.Blocked = model.WorkerWait{}
+			return
+		}
+		queue.Blocked = cmp.Or(queue.Blocked, blocked)
+	}
+}
+
+// ErrWorkerChanged means that a worker can no longer begin its restart.
+var ErrWorkerChanged = errors.New("the workers have changed since the decision")
+
+// PrepareWorker begins the reboot of a worker, or the renewal of its certificates.
+func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string, reboots bool) error {
+	// The cache may lack the record of the last worker that has begun, and the observation does not cover workers.
+	all, err := workersOf(ctx, c.Live, s)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(all, func(m *clusterv1.Machine) bool { return m.Name == name })
+	if i < 0 || slices.ContainsFunc(all, hasRolloutRecord) {
+		return ErrWorkerChanged
+	}
+	w := c.rolloutWorker(s, all[i])
+	w.restart = desired.Restart{Certificates: true}
+	if reboots {
+		w.restart = Reboot(s.ControlPlane)
+	}
+	if _, canBegin := w.look(ctx).obstacle(); !canBegin || !w.isDue() {
+		return ErrWorkerChanged
+	}
+	err = w.Do(ctx, worker.Decision{Step: worker.Prepare})
+	s.Newer = append(s.Newer, w.subject.Machine)
+	return err
+}
+
+// FollowWorkers continues the restarts that have begun, and begins none.
+func (c *Changer) FollowWorkers(ctx context.Context, s *scope.Scope) error {
+	if s.Paused() {
+		return nil
+	}
+	all, err := workersOf(ctx, c.Client, s)
+	errs := []error{err}
+	for _, m := range all {
+		if w := c.rolloutWorker(s, m); hasRolloutRecord(m) || (LostRecord(m) && w.rival() == "") {
+			_, err := Drive(ctx, w)
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// obstacle returns why a worker without a record can't begin. Holds and windows are left to the planner.
+func (w *rolloutWorker) obstacle() (_ model.WorkerWait, canBegin bool) {
+	f := w.Facts()
+	f.Update = worker.UpdateFacts{Mode: model.InPlaceRequire, Paused: w.pausedDeployment}
+	d := worker.Next(f)
+	cause := map[worker.Blocker]model.WaitCause{worker.Pause: model.CauseHold, worker.Node: model.CauseUnhealthy}[d.Blocker]
+	if w.readErr != nil {
+		cause = model.CauseUnreachable
+	}
+	return model.WorkerWait{Machine: w.subject.Machine.Name, Cause: cmp.Or(cause, model.CauseWork), Message: d.Message}, d.Step == worker.Offer
+}
+
+// progress describes a restart that has begun.
+func (w *rolloutWorker) progress() model.WorkerWait {
+	f := w.Facts()
+	f.Followed = true
+	r, _ := RecordOf(w.subject.Machine)
+	d := worker.Next(f)
+	out := model.WorkerWait{Machine: w.subject.Machine.Name, Cause: model.CauseWork, Message: cmp.Or(d.Message, "the restart continues")}
+	switch {
+	case d.Blocker == worker.Pause:
+		out.Cause = model.CauseHold
+	case r.State == model.ChangeFailed:
+		out.Cause = model.CauseFailed
+		out.Message = "the restart has failed: " + strings.TrimSuffix(r.Message, ".")
+	case d.Blocker == worker.Host:
+		out.Cause = model.CauseFailing
+	case r.Step == model.StepDrain:
+		out.Cause = model.CauseDrain
+	case f.Attempt.For > r.LateAfter():
+		out.Cause = model.CauseOverdue
+		out.Message = "the host has not returned in time"
+		if r.Step == model.StepPrepare {
+			out.Message = "the host has not prepared the restart in time"
+		}
+	case r.Reboots() && r.Step == model.StepSwitch && r.State == model.ChangeRunning:
+		out.Message = "the host reboots"
+	}
+	return out
+}
