@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/plugin/rollout"
@@ -14,7 +15,7 @@ import (
 const longestReason = 200
 
 // holding adds the flags that choose clusters, and runs the command for these clusters.
-func holding(c *cobra.Command, run func(context.Context, rollout.Holder, []client.ObjectKey) error) *cobra.Command {
+func holding(c *cobra.Command, run func(context.Context, *rest.Config, rollout.Holder, []client.ObjectKey) error) *cobra.Command {
 	var f fleetFlags
 	f.add(c.Flags())
 	c.Flags().Lookup("all-namespaces").Usage = "Choose the clusters of all namespaces"
@@ -33,7 +34,7 @@ func holding(c *cobra.Command, run func(context.Context, rollout.Holder, []clien
 		if err != nil {
 			return err
 		}
-		return lacking(run(cmd.Context(), rollout.Holder{Client: writer, Console: consoleOf(cmd)}, keys), denied.Denied())
+		return lacking(run(cmd.Context(), config, rollout.Holder{Client: writer, Console: consoleOf(cmd)}, keys), denied.Denied())
 	}
 	return c
 }
@@ -53,7 +54,7 @@ with the annotation topology.cluster.x-k8s.io/defer-upgrade.
 The command sets the annotation hold-rollout of the control plane. Flux, Helm and a ClusterClass
 keep that annotation. An existing hold keeps its reason.`, exitCodes(map[int]string{0: "All clusters are held.", exitFailure: "The command has failed for a cluster."})),
 		Example: "  kubectl drover hold prod -n shop --reason \"checkout is slow\"\n  kubectl drover hold -A -l env=prod",
-	}, func(ctx context.Context, h rollout.Holder, keys []client.ObjectKey) error {
+	}, func(ctx context.Context, _ *rest.Config, h rollout.Holder, keys []client.ObjectKey) error {
 		if len(reason) > longestReason {
 			return fmt.Errorf("--reason has %d bytes: use at most %d", len(reason), longestReason)
 		}
@@ -75,5 +76,7 @@ Helm or a ClusterClass, the command says what to change there. It ends no pause.
 			exitBlocked: "Another tool has set the hold, or a cluster is paused.",
 		})),
 		Example: "  kubectl drover resume prod -n shop\n  kubectl drover resume -A -l env=prod",
-	}, func(ctx context.Context, h rollout.Holder, keys []client.ObjectKey) error { return h.Resume(ctx, keys) })
+	}, func(ctx context.Context, _ *rest.Config, h rollout.Holder, keys []client.ObjectKey) error {
+		return h.Resume(ctx, keys)
+	})
 }

@@ -98,7 +98,7 @@ func root() *cobra.Command {
 			c.AddCommand(command)
 		}
 	}
-	group("Upgrade", upgradeCommand(), checkCommand(), planCommand(), holdCommand(), resumeCommand())
+	group("Upgrade", upgradeCommand(), checkCommand(), planCommand(), rebootCommand(), holdCommand(), resumeCommand())
 	group("Inspect", statusCommand(), explainCommand(), membersCommand(), uiCommand())
 	group("Backup and secrets", snapshotCommand(), restoreCommand(), exportCommand(), rotateCommand())
 	group("Installation", doctorCommand(), migrationCommand(), versionCommand())

@@ -42,13 +42,14 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 }
 
 func snapshotHelp() string {
-	return help(`Take a snapshot of etcd as a backup, and store it in the bucket of the control plane. The command
-creates an RKE2Snapshot, and prints the file, its size and its time. While the snapshot is pending,
-the command prints the cause.
+	return help(`Take a snapshot of etcd as a backup, and store it in the bucket of the control plane. A single server
+without a bucket keeps the file on its disk (docs/operate/without-bucket.md). The command creates an
+RKE2Snapshot, and prints the file, its size and its time. While the snapshot is pending, the command
+prints the cause.
 
 After Ctrl-C or a timeout, the RKE2Snapshot remains, and Drover keeps trying. If the API server is
 unreachable, the command keeps waiting for up to two minutes.`, exitCodes(map[int]string{
-		0:           "The file is in the bucket. With --wait=false, the RKE2Snapshot is created.",
+		0:           "The file is stored. With --wait=false, the RKE2Snapshot is created.",
 		exitFailure: "The command has failed, or has ended before the snapshot.",
 	}))
 }
@@ -58,7 +59,7 @@ func snapshotCommand() *cobra.Command {
 	var policy controlplanev1.SnapshotDeletionPolicy
 	c := operating(&cobra.Command{
 		Use:     "snapshot CLUSTER",
-		Short:   "Take a snapshot of etcd, and store it in the bucket",
+		Short:   "Take a snapshot of etcd as a backup",
 		Long:    snapshotHelp(),
 		Example: "  kubectl drover snapshot prod -n shop\n  kubectl drover snapshot prod --name before-1.37 --deletion-policy Delete",
 		PreRunE: func(*cobra.Command, []string) error {
@@ -74,7 +75,8 @@ func snapshotCommand() *cobra.Command {
 
 func restoreHelp() string {
 	return help(`Replace all servers with new ones that start with restored data. All changes since the time of the
-data are lost (docs/operate/restore.md). The command has four steps:
+data are lost (docs/operate/restore.md). A single server without a bucket is not replaced: its host
+restores a snapshot from its own disk (docs/operate/without-bucket.md). The command has four steps:
 
 1. A dry run verifies the data and changes nothing. The command deletes the dry run afterwards.
 2. The command shows since when changes are lost, which Machines are deleted, and the version of the
@@ -82,8 +84,8 @@ data are lost (docs/operate/restore.md). The command has four steps:
 3. You type the name of the Cluster. Without a terminal, use --yes.
 4. The command creates the RKE2Restore, and prints the progress.
 
-Without a source, the command lists the newest ten RKE2Snapshots with their files. Drover reads the
-bucket every 10 minutes, but --file also takes a file that is not listed yet. Use each --name for
+Without a source, the command lists the newest ten RKE2Snapshots with their files. Drover lists the
+snapshots every 10 minutes, but --file also takes a file that is not listed yet. Use each --name for
 one restore only. With --wait=false, the command still waits for the dry run.
 
 Interruptions:
@@ -101,7 +103,7 @@ func restoreCommand() *cobra.Command {
 	var version bool
 	c := operating(&cobra.Command{
 		Use:   "restore CLUSTER (--snapshot NAME | --file NAME | --newest-member)",
-		Short: "Replace all servers with ones that have restored data",
+		Short: "Restore the data of a cluster from a backup",
 		Long:  restoreHelp(),
 		Example: "  kubectl drover restore prod -n shop --snapshot before-1.37 --restore-version\n" +
 			"  kubectl drover restore prod --newest-member\n  kubectl drover restore prod --file etcd-snapshot-cp-a-1765950000.zip --verify-only",
@@ -113,7 +115,7 @@ func restoreCommand() *cobra.Command {
 	}, &options.Options, func(ctx context.Context, o *operate.Operator) error { return o.Restore(ctx, options) })
 	f := c.Flags()
 	f.StringVar(&options.Snapshot, "snapshot", "", "Restore the file of this RKE2Snapshot")
-	f.StringVar(&options.File, "file", "", "Restore this file from the bucket and folder of the control plane")
+	f.StringVar(&options.File, "file", "", "Restore this file from the bucket and folder of the control plane, or from the host of a single server without a bucket")
 	f.BoolVar(&options.NewestMember, "newest-member", false, "Restore the data of the etcd member with the newest data, after a loss of quorum")
 	f.BoolVar(&options.VerifyOnly, "verify-only", false, "Run only the dry run, and show what a restore would lose and delete")
 	f.BoolVarP(&options.Yes, "yes", "y", false, "Confirm the loss without a question. Does not accept the data of another cluster")

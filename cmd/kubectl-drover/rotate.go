@@ -59,6 +59,6 @@ func rotateCommand() *cobra.Command {
 	f := c.Flags()
 	f.BoolVarP(&options.Yes, "yes", "y", false, "Confirm the restarts without a question. Required without a terminal")
 	f.BoolVar(&options.AcceptOutage, "accept-outage", false, "Accept a short outage of a control plane with several servers. Neither --yes nor your answer does")
-	f.BoolVar(&options.SkipSnapshot, "skip-snapshot", false, "Start without a snapshot, although the control plane has a bucket")
+	f.BoolVar(&options.SkipSnapshot, "skip-snapshot", false, "Start without a snapshot, although Drover could take one")
 	return c
 }

@@ -128,7 +128,9 @@ type Database struct {
 // Backup describes the snapshots of a cluster.
 type Backup struct {
 	HasBucket bool
-	// TakenAt contains the time of each snapshot that is known to be in the bucket.
+	// OnHost is true if the snapshots are on the disk of the only server.
+	OnHost bool
+	// TakenAt contains the time of each snapshot that is known to exist.
 	TakenAt []time.Time
 	// Incomplete is why TakenAt may lack snapshots, or contain snapshots that are gone.
 	Incomplete string

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"slices"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
@@ -12,10 +13,18 @@ import (
 const clockAllowance = time.Hour
 
 func (u *upgrade) snapshot() []Finding {
-	if !u.Backup.HasBucket {
-		return []Finding{finding(Warning, "the control plane has no bucket, so Drover has no snapshot to restore").
-			advise("set up a bucket (" + model.Manual + "operate/bucket.md), or copy a snapshot from a server")}
+	const useBucket = "set up a bucket (" + model.Manual + "operate/bucket.md), or copy a snapshot from a server"
+	switch {
+	case u.Backup.HasBucket:
+		return u.newestSnapshot("in the bucket")
+	case !u.Backup.OnHost:
+		return []Finding{finding(Warning, "the control plane has no bucket, so Drover has no snapshot to restore").advise(useBucket)}
 	}
+	out := []Finding{finding(Warning, "the control plane has no bucket, so its snapshots die with the disk of the server").advise(useBucket)}
+	return append(out, slices.DeleteFunc(u.newestSnapshot("on the host"), func(f Finding) bool { return f.Result != Warning })...)
+}
+
+func (u *upgrade) newestSnapshot(place string) []Finding {
 	if u.Backup.Incomplete != "" {
 		return unknown(u.Backup.Incomplete)
 	}
@@ -26,7 +35,7 @@ func (u *upgrade) snapshot() []Finding {
 			newest = at
 		}
 	}
-	state, age := "no snapshot is known in the bucket", max(now.Sub(newest), 0)
+	state, age := "no snapshot is known "+place, max(now.Sub(newest), 0)
 	if !newest.IsZero() {
 		state = "the newest snapshot is " + explain.Age(age) + " old"
 	}

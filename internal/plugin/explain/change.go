@@ -32,6 +32,9 @@ type Change struct {
 	Message string `json:"message,omitzero"`
 	// Overdue is true if the restart has lasted longer than a working host needs.
 	Overdue bool `json:"overdue,omitzero"`
+	// Reboots is true if the host reboots, and Restores if the host restores a snapshot.
+	Reboots  bool `json:"reboots,omitzero"`
+	Restores bool `json:"restores,omitzero"`
 }
 
 // NotInPlace is an outdated server that can't be changed in place, although the mode asks for that.
@@ -58,6 +61,8 @@ func changes(s model.Observation) []Change {
 	var out []Change
 	for _, m := range machines {
 		c := Change{Machine: m.Name, Step: m.Change.Step, State: m.Change.State, Version: m.Change.Version, Message: m.Change.Message, Overdue: m.Change.Overdue}
+		c.Reboots = m.Change.Reboots
+		c.Restores = m.Change.Restores
 		if m.Change.For != 0 {
 			c.Since = s.Now.Add(-m.Change.For)
 		}
@@ -125,7 +130,8 @@ func failedChanges(s model.Observation, d model.Decision) []BlockingObject {
 // writeChanges writes a line for each change, and its message unless another line has the message.
 func (e Explanation) writeChanges(p *page) {
 	heading := headInPlace
-	if e.Rotation != nil && e.Rotation.Step != model.RotationPending {
+	rotates := e.Rotation != nil && e.Rotation.Step != model.RotationPending
+	if rotates || slices.ContainsFunc(e.Changes, func(c Change) bool { return c.Reboots || c.Restores }) {
 		heading = headRestarts
 	}
 	line := func(format string, args ...any) {
@@ -165,6 +171,8 @@ func (c Change) text() string {
 		what = "blocked, nothing has changed"
 	case c.State == model.ChangeCanceled:
 		what = "canceled, nothing has changed"
+	case c.State == model.ChangeFailed && c.Reboots:
+		what = "the reboot has failed"
 	case c.State == model.ChangeFailed:
 		what = "failed, the host keeps the change"
 	case c.Step == model.StepPrepare && done:
@@ -182,7 +190,19 @@ func (c Change) text() string {
 	case c.Step == model.StepSwitch && c.Overdue:
 		what = "the result is overdue"
 	case c.Step == model.StepSwitch:
-		what = "RKE2 restarts"
+		what = c.work()
 	}
 	return what
+}
+
+// work returns what the host does in the step Switch.
+func (c Change) work() string {
+	switch {
+	case c.Reboots:
+		return "the host reboots"
+	case c.Restores:
+		return "the host replaces the data"
+	default:
+		return "RKE2 restarts"
+	}
 }

@@ -32,6 +32,10 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return confirming(s, e.Waits[0].Since)
 	case awaitsWindowOrSlot(d.Rule), e.Servers.NotBegun && e.Servers.Rollout == 1:
 		return "a rollout waits"
+	case rebootsHosts(s, d, e.Servers):
+		return "rebooting hosts"
+	case d.Rule == plan.RenewWorkerCertificates, d.Rule == plan.RebootWorkersAfterServers:
+		return "renewing the certificates of workers"
 	case e.Servers.Rollout > 0, slices.ContainsFunc(s.Machines, model.Machine.Restarting):
 		return "rolling out"
 	case e.Servers.Current-e.Servers.Leaving < e.Servers.Desired:
@@ -47,6 +51,12 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 	default:
 		return cmp.Or(string(plan.Of(d.Rule).Activity), "waiting") // a later release can have other rules
 	}
+}
+
+// rebootsHosts reports whether reboots are the current work: they come after all changes of the servers.
+func rebootsHosts(s model.Observation, d model.Decision, n Servers) bool {
+	hasAllServers := n.Rollout == 0 && n.Leaving == 0 && n.Current == n.Desired
+	return hasAllServers && s.HasRebootDue() && d.Rule != plan.RenewWorkerCertificates
 }
 
 // withoutChange describes a control plane for which the planner has nothing to do.

@@ -141,13 +141,14 @@ func (e Explanation) isOrdinary() bool {
 
 // step describes the current wait, empty if Doing says enough.
 func (e Explanation) step() string {
+	switching := slices.IndexFunc(e.Changes, func(c Change) bool { return c.Step == model.StepSwitch })
 	switch {
 	case e.State == Settled, e.isOutage, e.awaitsLastingHealth(), e.Servers.Desired == 0:
 		return ""
 	case e.obstacle != "" && e.cause() == model.CauseDrain:
 		return "a drain waits for " + e.obstacle
-	case e.cause() == model.CauseWork && slices.ContainsFunc(e.Changes, func(c Change) bool { return c.Step == model.StepSwitch }):
-		return "RKE2 restarts"
+	case e.cause() == model.CauseWork && switching >= 0:
+		return e.Changes[switching].work()
 	default:
 		return steps[e.cause()]
 	}

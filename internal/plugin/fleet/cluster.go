@@ -61,9 +61,11 @@ type Cluster struct {
 	Waits   []controlplanev1.Wait             `json:"waits,omitzero"`
 	Members []controlplanev1.EtcdMemberStatus `json:"members,omitzero"`
 
-	// NewestSnapshotAt is when the newest snapshot in the bucket was taken, zero for none.
+	// NewestSnapshotAt is when the newest snapshot was taken, zero for none.
 	NewestSnapshotAt time.Time `json:"newestSnapshotAt,omitzero"`
 	SnapshotOverdue  bool      `json:"snapshotOverdue,omitzero"`
+	// SnapshotOnHost is true if that snapshot is only on the disk of the server.
+	SnapshotOnHost bool `json:"snapshotOnHost,omitzero"`
 	// CertificatesExpireAt is when the first certificate of a server or a worker expires, zero if no time is known.
 	CertificatesExpireAt   time.Time `json:"certificatesExpireAt,omitzero"`
 	CertificatesExpireSoon bool      `json:"certificatesExpireSoon,omitzero"`
@@ -132,6 +134,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 	}
 	if s.NewestSnapshot != nil {
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
+		c.SnapshotOnHost = s.NewestSnapshot.OnHost
 	}
 	r := reader{cp: cp, now: now, replicas: c.Replicas, isOwnerDeleted: owner != nil && !owner.DeletionTimestamp.IsZero()}
 	v := r.read()

@@ -20,7 +20,8 @@ import (
 const (
 	day = 24 * time.Hour
 	// noBackup is short, so that it needs no line of its own in a narrow table.
-	noBackup = "no backup"
+	noBackup     = "no backup"
+	backupOnHost = "the backup dies with the disk of the server"
 )
 
 // The runbooks of problems for which Drover never waits.
@@ -64,11 +65,15 @@ func (c *Cluster) warnAboutSettings(owner *clusterv1.Cluster) {
 	c.Notes = Notes(c.Object)
 }
 
-// noteBackup points out an idle cluster of which Drover can restore nothing. Some users want that, so it is no warning.
+// noteBackup points out an idle cluster of which Drover can restore nothing, at least after the loss of a disk. Some users want that, so it is no warning.
 func (c *Cluster) noteBackup() {
 	isIdle := c.State == Ready || c.State == AtRisk
-	if isIdle && c.NewestSnapshotAt.IsZero() && c.Object.Spec.ServerConfig.ExternalDatastoreSecret == nil {
+	switch {
+	case !isIdle, c.Object.Spec.ServerConfig.ExternalDatastoreSecret != nil:
+	case c.NewestSnapshotAt.IsZero():
 		c.Notes = append(c.Notes, noBackup)
+	case c.SnapshotOnHost:
+		c.Notes = append(c.Notes, backupOnHost)
 	}
 }
 

@@ -14,6 +14,8 @@ type history struct {
 	prepared bool
 	// rotates is true if the last prepared change is the restart for a rotation.
 	rotates bool
+	// reboots is true if the last change is a reboot, and restores if it is a restore.
+	reboots, restores bool
 	// version is the release after the last applied change, empty if no change was applied.
 	version string
 	// deleted is why Drover has deleted the Machine.
@@ -30,14 +32,23 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 	case model.PrepareChange:
 		h.prepared = !rotates
 		h.rotates = rotates
+		h.reboots = a.Reboots
+		h.restores = a.Restores
 	case model.DeleteMachine:
 		h.deleted = a.Why
 	case model.EndChange:
 		if a.Outcome != model.Applied {
 			break
 		}
-		if rotates {
+		if c := was.Change; c != nil && !h.prepared && !h.rotates {
+			h.reboots, h.restores = c.Reboots, c.Restores
+		}
+		if h.reboots {
+			f.out.Totals.Rebooted++
+		} else if rotates {
 			f.out.Totals.RotationRestarts++
+		}
+		if rotates || h.reboots || h.restores {
 			break
 		}
 		if h.version == "" {
@@ -68,7 +79,7 @@ func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
 		m.ReplacementReasons = was.ReplacementReasons
 	}
 	switch c := m.Change; {
-	case c == nil, h.rotates:
+	case c == nil, h.rotates, h.reboots, h.restores:
 	case h.prepared:
 		c.NeedsDrain = version.ChangesMinor(m.Version, f.first.ControlPlane.Version)
 	default:

@@ -63,6 +63,9 @@ type Totals struct {
 	Replaced int `json:"replaced"`
 	// ChangedInPlace is the number of servers that get a change without a replacement.
 	ChangedInPlace int `json:"changedInPlace,omitzero"`
+	// Rebooted is the number of servers whose hosts reboot, and WorkersRebooted that of the workers which follow.
+	Rebooted        int `json:"rebooted,omitzero"`
+	WorkersRebooted int `json:"workersRebooted,omitzero"`
 	// RotationRestarts is the number of restarts of servers for a rotation.
 	RotationRestarts int `json:"rotationRestarts,omitzero"`
 	// RemovedByRKE2 is the number of members that RKE2 is asked to remove,

@@ -57,6 +57,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	}
 	f.names = state.Names
 	f.out.FailingChecks = s.FailingChecks
+	f.out.Totals.WorkersRebooted = s.WorkerRestarts.Reboots.Left
 	if s.ControlPlane.Slot == model.SlotQueued {
 		f.out.EarlierWave = s.ControlPlane.Waves.WaitsFor.Message
 	}

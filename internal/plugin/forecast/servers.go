@@ -43,6 +43,8 @@ type Restart struct {
 	APIUnreachable bool `json:"apiUnreachable"`
 	// Reversible is true if the host reverts the change when RKE2 is not healthy in time.
 	Reversible bool `json:"reversible"`
+	// RollsBack is true if the host restores a snapshot instead, and so loses the writes since the restart.
+	RollsBack bool `json:"rollsBack,omitzero"`
 	// RenewsOnly is true if the restart renews the certificates and changes nothing else.
 	RenewsOnly bool `json:"renewsOnly,omitzero"`
 }

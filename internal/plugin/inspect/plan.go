@@ -68,7 +68,7 @@ func (s *Session) foresee(ctx context.Context, v *Seen, result Outlook) (Outlook
 		return result, err
 	}
 	s.SkipDrains(ctx, v.scope, &result.Forecast)
-	markRenewals(v, &result.Forecast)
+	markWaysBack(v, &result.Forecast)
 	return result, nil
 }
 

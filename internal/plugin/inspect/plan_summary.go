@@ -50,6 +50,7 @@ func (o Outlook) summary() string {
 	replaced := max(t.Replaced, min(t.Deleted, o.outdated))
 	add(replaced, "replaced")
 	add(t.ChangedInPlace, "changed in place")
+	add(t.Rebooted, "rebooted")
 	add(t.Created-replaced, "added")
 	add(t.Deleted-replaced, "removed")
 	if len(parts) == 0 {

@@ -141,6 +141,8 @@ func (o Outlook) serverText(s forecast.Server) string {
 		explain.WriteLine(&b, "  revert   no, because the restart only renews the certificates")
 	case r.Reversible:
 		explain.WriteLine(&b, "  revert   yes, by the host, if RKE2 is not healthy within %s", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
+	case r.RollsBack:
+		explain.WriteLine(&b, "  revert   yes, by the host from a snapshot, if RKE2 is not healthy within %s; later writes are lost", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
 	default:
 		explain.WriteLine(&b, "  revert   no, because the previous release may not read the new data ("+model.Manual+"operate/in-place.md)")
 	}
@@ -197,6 +199,9 @@ func (o Outlook) writeEnd(b *strings.Builder) {
 	t, inPlace := o.Totals, ""
 	if o.showsServers || t.ChangedInPlace > 0 {
 		inPlace = fmt.Sprintf("%d changed in place, ", t.ChangedInPlace)
+	}
+	if t.Rebooted+t.WorkersRebooted > 0 {
+		explain.WriteLine(b, "Reboots: %s, then %s.", explain.Plural(t.Rebooted, "server"), explain.Plural(t.WorkersRebooted, "worker"))
 	}
 	if t.RotationRestarts > 0 {
 		explain.WriteLine(b, "Restarts of servers for the rotation: %d.", t.RotationRestarts)

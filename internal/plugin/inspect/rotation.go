@@ -69,13 +69,17 @@ func estimateAttempt(cp *controlplanev1.RKE2ControlPlane, s *model.Observation) 
 	}
 }
 
-// markRenewals marks the restarts that only renew certificates, which a host does not revert.
-func markRenewals(v *Seen, f *forecast.Forecast) {
+// markWaysBack marks the restarts that only renew certificates, which a host does not revert, and those with a rollback.
+func markWaysBack(v *Seen, f *forecast.Forecast) {
 	sc := v.scope
 	for _, s := range f.Servers {
-		if s.Restart != nil && len(s.Differences) == 1 && desired.IsRenewalDue(sc.ControlPlane, sc.Machines[s.Machine], sc.Configs[s.Machine], v.Observation.Now) {
+		switch {
+		case s.Restart == nil:
+		case len(s.Differences) == 1 && desired.IsRenewalDue(sc.ControlPlane, sc.Machines[s.Machine], sc.Configs[s.Machine], v.Observation.Now):
 			s.Restart.RenewsOnly = true
 			s.Restart.Reversible = false
+		case !s.Restart.Reversible:
+			s.Restart.RollsBack = desired.RestoresOnFailure(sc.ControlPlane)
 		}
 	}
 }

@@ -30,12 +30,16 @@ func (o *Operator) confirmation(ctx context.Context, r, dryRun *controlplanev1.R
 		return err
 	}
 	if !options.Yes {
-		if err := o.confirm(ctx, "delete all servers and restore the data"); err != nil {
+		purpose := "delete all servers and restore the data"
+		if data.OnHost {
+			purpose = "replace the data of the server"
+		}
+		if err := o.confirm(ctx, purpose); err != nil {
 			return err
 		}
 	}
 	// A question can stay open for hours.
-	now, err := o.withBucket(ctx)
+	now, err := o.withSnapshots(ctx)
 	if err != nil {
 		return err
 	}
@@ -115,6 +119,8 @@ func (o *Operator) describe(ctx context.Context, dryRun *controlplanev1.RKE2Rest
 	case data.NewerSnapshot == "":
 	case dryRun.Spec.Source.NewestMember != nil:
 		c.Field("Warning", "Snapshot %s has newer data than the member. To restore the snapshot instead, use --file.", data.NewerSnapshot)
+	case data.OnHost:
+		c.Field("Warning", "The host has the newer snapshot %s.", data.NewerSnapshot)
 	default:
 		c.Field("Warning", "The bucket has the newer snapshot %s.", data.NewerSnapshot)
 	}
@@ -124,11 +130,16 @@ func (o *Operator) describe(ctx context.Context, dryRun *controlplanev1.RKE2Rest
 	if message := conditions.GetMessage(dryRun, controlplanev1.SnapshotVerifiedCondition); message != "" {
 		c.Field("Note", "%s", message)
 	}
-	return o.describeServers(ctx, cp)
+	if data.OnHost {
+		c.Field("Deletes", "no Machine: the host stops all its pods, and restores the data itself")
+		c.Field("Keeps", "the present data, until the restored server is healthy; otherwise the host goes back")
+	} else if err := o.describeServers(ctx, cp); err != nil {
+		return err
+	}
+	return o.describeOtherRestores(ctx)
 }
 
-// describeServers prints the Machines that a restore deletes, and the other restores of
-// the servers.
+// describeServers prints the Machines that a restore deletes.
 func (o *Operator) describeServers(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) error {
 	machines, _, err := scope.Machines(ctx, o.client, cp, o.cluster.Name)
 	if err != nil {
@@ -140,6 +151,10 @@ func (o *Operator) describeServers(ctx context.Context, cp *controlplanev1.RKE2C
 		slices.Sort(names)
 		o.console.Field("Deletes", "the Machines of all servers, without a drain: %s", strings.Join(names, ", "))
 	}
+	return nil
+}
+
+func (o *Operator) describeOtherRestores(ctx context.Context) error {
 	list := &controlplanev1.RKE2RestoreList{}
 	if err := o.client.List(ctx, list, client.InNamespace(o.cluster.Namespace)); err != nil {
 		return fmt.Errorf("failed to list RKE2Restores: %w", err)

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/readonly"
@@ -117,9 +118,9 @@ func (o *Operator) controlPlane(ctx context.Context) (*controlplanev1.RKE2Contro
 	return cp, nil
 }
 
-// withBucket returns the control plane of the Cluster, or why Drover would not take or
+// withSnapshots returns the control plane of the Cluster, or why Drover would not take or
 // restore a snapshot.
-func (o *Operator) withBucket(ctx context.Context) (*controlplanev1.RKE2ControlPlane, error) {
+func (o *Operator) withSnapshots(ctx context.Context) (*controlplanev1.RKE2ControlPlane, error) {
 	cp, err := o.controlPlane(ctx)
 	if err != nil {
 		return nil, err
@@ -127,8 +128,9 @@ func (o *Operator) withBucket(ctx context.Context) (*controlplanev1.RKE2ControlP
 	switch key := client.ObjectKeyFromObject(cp); {
 	case cp.Spec.ServerConfig.ExternalDatastoreSecret != nil:
 		return nil, fmt.Errorf("RKE2ControlPlane %s has an external datastore: use the backups of the database", key)
-	case cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil:
-		return nil, fmt.Errorf("RKE2ControlPlane %s has no bucket for snapshots: set spec.serverConfig.etcd.backupConfig.s3", key)
+	case cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil && !desired.KeepsSnapshotsOnHost(cp):
+		return nil, fmt.Errorf("RKE2ControlPlane %s has no bucket for snapshots, and only a single server can do without: set spec.serverConfig.etcd.backupConfig.s3 (%soperate/without-bucket.md)",
+			key, model.Manual)
 	}
 	return cp, nil
 }

@@ -13,13 +13,14 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 )
 
 // RestoreOptions describe a restore. Set at most one of File, Snapshot and NewestMember.
 type RestoreOptions struct {
 	Options
-	// File is the name of a snapshot in the bucket.
+	// File is the name of a snapshot in the bucket, or on the host.
 	File string
 	// Snapshot is the name of an RKE2Snapshot.
 	Snapshot string
@@ -45,12 +46,15 @@ func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
 }
 
 func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
-	cp, err := o.withBucket(ctx)
+	cp, err := o.withSnapshots(ctx)
 	if errors.Is(err, errNoCluster) {
 		return fmt.Errorf("%w: to restore in a new management cluster, see "+model.Manual+"operate/disaster-recovery.md", err)
 	}
 	if err != nil {
 		return err
+	}
+	if options.NewestMember && desired.KeepsSnapshotsOnHost(cp) {
+		return fmt.Errorf("--newest-member needs a bucket, and %s has none: choose a snapshot with --snapshot or --file", title(cp))
 	}
 	if options.Name != "" && slices.Contains(usedNames(cp), options.Name) {
 		return fmt.Errorf("an operation with the name %s has already started or ended: choose another --name", options.Name)

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -19,6 +20,8 @@ type effects struct {
 	// secretbox is true for a rotation of keys with that provider.
 	secretbox        bool
 	external, bucket bool
+	// onHost is true if the only server keeps the snapshots.
+	onHost bool
 }
 
 func effectsOf(r *controlplanev1.RKE2Rotation, cp *controlplanev1.RKE2ControlPlane, found Finding) effects {
@@ -26,7 +29,7 @@ func effectsOf(r *controlplanev1.RKE2Rotation, cp *controlplanev1.RKE2ControlPla
 	e := effects{
 		spec: r.Spec, rounds: 1, controlPlane: cp.Name, servers: cp.Spec.ReplicasOrDefault(),
 		secretbox: r.Spec.What == controlplanev1.RotateEncryptionKeys && server.SecretsEncryption != nil && server.SecretsEncryption.Provider == "secretbox",
-		external:  server.ExternalDatastoreSecret != nil, bucket: server.Etcd.BackupConfig.S3 != nil,
+		external:  server.ExternalDatastoreSecret != nil, bucket: server.Etcd.BackupConfig.S3 != nil, onHost: desired.KeepsSnapshotsOnHost(cp),
 	}
 	switch {
 	case len(found.Calls) > 0:
@@ -97,10 +100,12 @@ func (e effects) snapshot() string {
 	switch {
 	case e.external:
 		return "none: back up the external datastore first"
-	case !e.bucket:
+	case !e.bucket && !e.onHost:
 		return "none, because the control plane has no bucket"
 	case e.spec.SkipSnapshot:
 		return "none, because of --skip-snapshot"
+	case e.onHost:
+		return "is taken first, and stays on the disk of the server"
 	default:
 		return "is taken first, and stored in the bucket"
 	}

@@ -23,7 +23,7 @@ func (o *Operator) Snapshot(ctx context.Context, options Options, policy control
 }
 
 func (o *Operator) snapshot(ctx context.Context, options Options, policy controlplanev1.SnapshotDeletionPolicy) error {
-	if _, err := o.withBucket(ctx); err != nil {
+	if _, err := o.withSnapshots(ctx); err != nil {
 		return err
 	}
 	s := &controlplanev1.RKE2Snapshot{
@@ -53,6 +53,9 @@ func (o *Operator) snapshot(ctx context.Context, options Options, policy control
 	o.console.Field("File", "%s", s.Status.File)
 	o.console.Field("Size", "%s", size(s.Status.SizeBytes))
 	o.console.Field("Taken", "%s", moment(s.Status.TakenAt))
+	if s.Status.OnHost {
+		o.console.Field("Note", "The file is only on the disk of the server, and dies with that disk.")
+	}
 	return nil
 }
 
@@ -110,7 +113,7 @@ func (o *Operator) offer(ctx context.Context) error {
 		}
 		o.console.Line(row, moment(s.Status.TakenAt), size(s.Status.SizeBytes), width, s.Name, s.Status.File)
 	}
-	o.console.Line("Drover reads the bucket every 10 minutes, so newer files may be missing here. --file takes any file of the bucket.")
+	o.console.Line("Drover lists the snapshots every 10 minutes, so newer files may be missing here. --file also takes such a file.")
 	return nil
 }
 

@@ -1,5 +1,5 @@
-// Package rollout upgrades, holds and resumes clusters for an operator. The package writes only versions and holds, as a
-// user could with kubectl. The manager and Cluster API carry out every step.
+// Package rollout upgrades, reboots, holds and resumes clusters for an operator. The package writes only versions, times
+// and holds, as a user could with kubectl. The manager and Cluster API carry out every step.
 package rollout
 
 import (
@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/plugin/operate"
 )
@@ -46,6 +47,19 @@ func (c *cluster) missing() string {
 // command returns a command of the plugin for the cluster.
 func (c *cluster) command(verb string) string {
 	return fmt.Sprintf("kubectl drover %s %s -n %s", verb, c.key.Name, c.key.Namespace)
+}
+
+// sortByWave puts the earliest wave first. A later wave would not wait for a cluster that has yet to get its change.
+func sortByWave(clusters []*cluster) {
+	order := func(c *cluster) int64 {
+		if c.plane == nil {
+			return 0
+		}
+		return desired.Order(c.plane)
+	}
+	slices.SortStableFunc(clusters, func(a, b *cluster) int {
+		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(a.key.String(), b.key.String()))
+	})
 }
 
 // read returns the Clusters with their control planes, in the order of the keys. Many clusters need no more requests

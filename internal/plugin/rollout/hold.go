@@ -95,6 +95,7 @@ func (h Holder) each(ctx context.Context, keys []client.ObjectKey, change func(*
 	if err != nil {
 		return err
 	}
+	sortByWave(clusters)
 	var failures []error
 	var outcome error
 	for _, c := range clusters {

@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/version"
@@ -65,9 +63,7 @@ func (u *Upgrade) Run(ctx context.Context, keys []client.ObjectKey) error {
 			return errors.New(missing)
 		}
 	}
-	slices.SortStableFunc(clusters, func(a, b *cluster) int {
-		return cmp.Or(cmp.Compare(desired.Order(a.plane), desired.Order(b.plane)), cmp.Compare(a.key.String(), b.key.String()))
-	})
+	sortByWave(clusters)
 	p, err := u.propose(ctx, clusters)
 	if err != nil {
 		return err

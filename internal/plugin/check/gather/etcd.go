@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/restore"
@@ -51,15 +52,15 @@ func (r *reader) database(ctx context.Context, m model.Member) (check.Database, 
 
 // backup adds the RKE2Snapshots to the status, which has a new snapshot only after the next listing of the bucket.
 func (r *reader) backup(ctx context.Context) check.Backup {
-	out := check.Backup{HasBucket: r.stored.Spec.ServerConfig.Etcd.BackupConfig.S3 != nil}
-	if !out.HasBucket {
+	out := check.Backup{HasBucket: r.stored.Spec.ServerConfig.Etcd.BackupConfig.S3 != nil, OnHost: desired.KeepsSnapshotsOnHost(r.stored)}
+	if !out.HasBucket && !out.OnHost {
 		return out
 	}
 	if newest := r.stored.Status.NewestSnapshot; newest != nil {
 		out.TakenAt = append(out.TakenAt, newest.TakenAt.Time)
 	}
 	if c := conditions.Get(r.stored, controlplanev1.SnapshotRecentCondition); c != nil && c.Status == metav1.ConditionUnknown {
-		out.Incomplete = "the manager can't list the bucket: " + c.Message
+		out.Incomplete = "the manager can't list the snapshots: " + c.Message
 	}
 	list := &controlplanev1.RKE2SnapshotList{}
 	if err := r.Client.List(ctx, list, client.InNamespace(r.Key.Namespace), client.MatchingFields{"spec.clusterName": r.Key.Name}); err != nil {
