@@ -318,7 +318,7 @@ soak: laboratory $(BIN)/versitygw ## Let a random operator work on a cluster, an
 	$(BIN)/lab soak $(SOAK)
 
 # With --all, also the longer scenarios that run on published releases.
-E2E_SCENARIOS ?= in-place-single minor-in-place minor-replace in-place-bad-flag air-gap rotate-and-restore cis patch-three
+E2E_SCENARIOS ?= in-place-single minor-in-place minor-replace in-place-bad-flag air-gap rotate-and-restore cis patch-three minor-rolls-back restore-local
 
 .PHONY: e2e
 e2e: build ## Play scenarios on the published releases of RKE2 in RKE2=DIR and print a table; E2E_SCENARIOS="a b" plays those (needs root; see docs/laboratory.md)

@@ -235,6 +235,11 @@ func (m *Manager) Kill(name string) error {
 		return fmt.Errorf("kill machine %s: %w", name, err)
 	}
 	m.end(mc, Terminated, "killed")
+	m.update(mc, func(info *Info) {
+		if info.Reason == Reboots {
+			info.Reason = "killed"
+		}
+	})
 	return nil
 }
 

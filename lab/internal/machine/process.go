@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"github.com/drover-project/drover/lab/internal/machine/cgroup"
 	"github.com/drover-project/drover/lab/internal/machine/guest"
@@ -19,6 +20,13 @@ import (
 
 // consoleFile, in a machine's disk directory, contains the output of the machine's first processes.
 const consoleFile = "console.log"
+
+const (
+	// Reboots is the Reason of a machine that is off for a reboot.
+	Reboots = "reboots"
+	// firmwareTime is how long such a machine is off.
+	firmwareTime = 10 * time.Second
+)
 
 // start prepares the disk and starts the machine. After an error, no process of the machine remains.
 func (m *Manager) start(mc *machine, prepare func(disk string, spec Spec) error) error {
@@ -187,6 +195,21 @@ func (m *Manager) readReports(mc *machine, reports io.Reader) (failure string) {
 		if report.Ready {
 			close(mc.up)
 		}
+		if report.Reboot {
+			go m.reboot(mc)
+		}
+	}
+}
+
+// reboot ends a machine, and boots it again. A machine that something else has ended meanwhile stays off.
+func (m *Manager) reboot(mc *machine) {
+	m.end(mc, Terminated, Reboots)
+	time.Sleep(firmwareTime)
+	if current, err := m.find(mc.spec.Name); err != nil || current != mc || m.infoOf(mc).Reason != Reboots {
+		return
+	}
+	if err := m.BootAgain(mc.spec.Name); err != nil {
+		fmt.Fprintln(os.Stderr, err)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rollout"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rotation"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/scripted"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/site"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/snapshot"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/sshhosts"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
@@ -37,6 +38,7 @@ func All() []harness.Scenario {
 		rotation.Three, inplace.PatchThree, rotation.One, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout, move.Stopped,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
+		site.RebootThree, site.MinorRollsBack, site.RestoreLocal, site.RebootSingle, site.WorkerCertificates,
 		sshhosts.Guide,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
 		endpoint.Moved, endpoint.WorkerStranded,

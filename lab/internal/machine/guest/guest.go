@@ -153,4 +153,6 @@ type Report struct {
 	Boot *BootResult `json:"boot,omitempty"`
 	// Bootstrap is set after each change of the bootstrap script's result.
 	Bootstrap *BootstrapResult `json:"bootstrap,omitempty"`
+	// Reboot asks the machine manager to end the machine, and to boot it again.
+	Reboot bool `json:"reboot,omitempty"`
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/google/uuid"
+	"golang.org/x/sys/unix"
 
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
@@ -38,6 +39,10 @@ func writeIdentity(instance Instance) error {
 		if err := replaceFile(file.path, []byte(file.content)); err != nil {
 			return err
 		}
+	}
+	// All machines share the kernel, and with it the true boot ID.
+	if err := unix.Mount(paths.BootIDFile, "/proc/sys/kernel/random/boot_id", "", unix.MS_BIND, ""); err != nil {
+		return fmt.Errorf("replace the boot ID: %w", err)
 	}
 	return linkCommands()
 }

@@ -91,3 +91,20 @@ func (m *manager) beside(u *unit) *unit {
 	}
 	return nil
 }
+
+// shutDown stops all services as systemd does before a reboot, so that their programs get SIGTERM.
+func (m *manager) shutDown() {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	var wg sync.WaitGroup
+	for _, u := range m.units {
+		wg.Go(func() { _ = u.Stop(ctx) })
+	}
+	m.mu.Lock()
+	for _, u := range m.fileUnits {
+		wg.Go(func() { _ = u.Stop(ctx) })
+	}
+	m.mu.Unlock()
+	wg.Wait()
+	report(Report{Reboot: true})
+}

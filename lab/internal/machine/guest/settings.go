@@ -67,6 +67,15 @@ func mainProgram(name string) ([]string, error) {
 	return nil, fmt.Errorf("unit %s.service needs exactly one ExecStart=", name)
 }
 
+// unmetCondition returns the condition that prevents the start of one of the machine's own services, empty for none.
+func unmetCondition(name string) (string, error) {
+	settings, err := readSettings(name, dropins(name), "ConditionPathExists")
+	if err != nil {
+		return "", err
+	}
+	return settings.unmet()
+}
+
 // readSettings reads files of a unit. If only is not empty, all other settings are left out.
 func readSettings(name string, files []string, only string) (unitSettings, error) {
 	settings := unitSettings{kind: "simple", restartDelay: defaultRestartDelay}

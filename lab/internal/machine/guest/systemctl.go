@@ -89,6 +89,9 @@ func (s *systemctl) run(verb string, names []string) int {
 	case verb == "is-system-running":
 		s.print("running")
 		return 0
+	case verb == "reboot":
+		go s.shutDown()
+		return 0
 	case slices.Contains([]string{"daemon-reload", "reset-failed", "show-environment"}, verb):
 		return 0
 	case !known:

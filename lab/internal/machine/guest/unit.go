@@ -56,7 +56,7 @@ type process struct {
 // or when ctx ends.
 func (u *unit) Start(ctx context.Context) error {
 	main, err := u.ensureRunning()
-	if err != nil {
+	if err != nil || main == nil {
 		return err
 	}
 	select {
@@ -69,11 +69,16 @@ func (u *unit) Start(ctx context.Context) error {
 	}
 }
 
-// ensureRunning returns the running main process, or starts one.
+// ensureRunning returns the running main process, or starts one. As in systemd, an unmet condition is no error: the
+// result is nil then.
 func (u *unit) ensureRunning() (*process, error) {
 	u.jobs.Lock()
 	defer u.jobs.Unlock()
 	if u.main == nil || closed(u.main.done) {
+		if unmet, err := unmetCondition(u.name); unmet != "" || err != nil {
+			u.logf("skipped because of its %s", unmet)
+			return nil, err
+		}
 		if err := u.launch(); err != nil {
 			return nil, err
 		}

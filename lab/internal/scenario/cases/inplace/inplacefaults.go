@@ -3,13 +3,11 @@ package inplace
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
-	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/lab/internal/scenario/harness/changes"
@@ -160,47 +158,16 @@ func playInPlaceManagerKilled(ctx context.Context, r *harness.Run) {
 	c.CheckPods(ctx)
 	began := time.Now()
 	changeWithKills(ctx, c, "minor upgrade", changes.HostState{Version: harness.VersionMinor, Setting: 1})
-	checkDrained(ctx, c, began)
+	c.CheckDrained(ctx, began)
 	c.CheckNothingLeft(ctx)
 	c.CheckRestarts(ctx, 2)
 	checkCordon()
 	c.End(ctx, "Upgrades in place with a manager that is killed")
 }
 
-// changeWithKills kills the manager when a step or state of a change is first recorded, and during each restart of RKE2.
-// A kill before the task of a restart exists cancels the restart, so a kill at every attempt would prevent the change.
 func changeWithKills(ctx context.Context, c *changes.InPlace, name string, to changes.HostState) {
-	r, began, seen := c.Run, time.Now(), map[string]bool{}
-	c.Ask(ctx, to)
-	recorded := func(ctx context.Context, _ int) error {
-		for before := len(seen); len(seen) == before; {
-			if err := await.Duration(ctx, 50*time.Millisecond); err != nil {
-				return err
-			}
-			for _, e := range r.Log.Events() {
-				switch {
-				case e.At.Before(began):
-				case e.Kind == timeline.ChangeState:
-					seen[e.Object+" "+e.Detail] = true
-				case changes.Stops(e):
-					seen[e.Machine] = true
-				}
-			}
-		}
-		return nil
-	}
-	kills := r.KillManager(ctx, &control.StartRequest{}, recorded, func() { r.Figure(timeline.Took(name, c.Reach(ctx, to))) })
-	r.Check("manager", "was killed again and again in the "+name, kills >= c.Spec.Servers, "%d times", kills)
-}
-
-// checkDrained records that the pod of each server was gone before RKE2 stopped.
-func checkDrained(ctx context.Context, c *changes.InPlace, since time.Time) {
-	events := c.Run.Log.Events()
-	for _, m := range harness.Must(c.Servers(ctx)) {
-		first := func(matches func(timeline.Event) bool) int {
-			return slices.IndexFunc(events, func(e timeline.Event) bool { return e.At.After(since) && e.Node == m.Status.NodeRef.Name && matches(e) })
-		}
-		gone, stopped := first(func(e timeline.Event) bool { return e.Kind == timeline.PodGone }), first(changes.Stops)
-		c.Run.Check(m.Name, "was drained before the minor upgrade", gone >= 0 && gone < stopped, "pod gone %t, RKE2 stopped %t", gone >= 0, stopped >= 0)
-	}
+	c.WithKills(ctx, name, func() {
+		c.Ask(ctx, to)
+		c.Run.Figure(timeline.Took(name, c.Reach(ctx, to)))
+	})
 }

@@ -1,0 +1,134 @@
+package site
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+	"github.com/drover-project/drover/lab/internal/scenario/harness/changes"
+	"github.com/drover-project/drover/lab/internal/scenario/harness/restores"
+	"github.com/drover-project/drover/lab/internal/scenario/probe"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// MinorRollsBack is the scenario minor-rolls-back.
+var MinorRollsBack = harness.Scenario{
+	Name: "minor-rolls-back",
+	Purpose: "A minor upgrade of the only server fails twice, and the host goes back to its release and its snapshot: without a " +
+		"manager, and with a power loss in the middle. The status names the lost writes, the worker works, and the spec is set back.",
+	Play: playMinorRollsBack,
+}
+
+// earlyCompaction makes a new cluster like one that is older than ten minutes.
+var earlyCompaction = harness.Fields{"path": "/etc/rancher/rke2/config.yaml.d/compact.yaml", "content": "kube-apiserver-arg+:\n- etcd-compaction-interval=5s\n"}
+
+var lostSince = regexp.MustCompile(`All writes since (\S+) are lost`)
+
+type rollback struct {
+	*changes.InPlace
+	harness.Upgrade
+	server *clusterv1.Machine
+	lost   losses
+}
+
+func playMinorRollsBack(ctx context.Context, r *harness.Run) {
+	c := &rollback{Upgrade: harness.Upgrade{From: harness.VersionOld, To: harness.VersionMinor}}
+	if harness.Published {
+		c.Upgrade = harness.MinorUpgrade
+	}
+	if c.To == "" {
+		harness.Require(errors.New("the scenario needs releases of two minor versions"))
+	}
+	c.InPlace, c.server = startSingle(ctx, r, harness.Spec{Name: "back", Version: c.From, InPlace: changes.RequireInPlace, Files: []any{earlyCompaction}})
+	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.contain(w.At) }
+	c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{"inPlace": harness.Fields{"restoreOnFailure": true}}})
+	c.ProvidePublished(ctx, c.To)
+	harness.Require(restores.WriteMarker(ctx, c.Cluster, "before"))
+	pods := c.RunWorkerPods(ctx)
+
+	c.fail(ctx, "without a manager", func() {
+		harness.Require(r.Lab.StopProvider(ctx), "stop the manager")
+		waitOnHost(ctx, c.InPlace, c.server, "grep -q Reverted /var/lib/rancher/drover/*/*/switch.result")
+		harness.Require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the manager")
+	})
+	c.CheckWorkerPods(ctx, pods)
+	c.fail(ctx, "with a power loss", func() {
+		waitOnHost(ctx, c.InPlace, c.server, "test $(ls -d "+keptData+" | wc -l) = 2")
+		powerOff(ctx, c.InPlace, c.server)
+		powerOn(ctx, c.InPlace, c.server)
+	})
+
+	state := changes.HostState{Version: c.To}
+	c.Ask(ctx, state)
+	c.Reach(ctx, state)
+	left := onHost(ctx, c.InPlace, c.server, "ls /var/lib/rancher/rke2/server/db")
+	r.Check("host", "keeps no data of the failures after a good upgrade", !strings.Contains(left, "drover-"), "%s", harness.OneLine(left))
+	c.CheckNothingLeft(ctx)
+	c.End(ctx, "A minor upgrade rolls itself back")
+}
+
+// fail upgrades with a scheduler that crashes, so that the new release takes writes. Then it sets the spec back.
+func (c *rollback) fail(ctx context.Context, how string, disturb func()) {
+	r, began, old := c.Run, time.Now(), changes.HostState{Version: c.From}
+	r.Note("setting version %s with a bad flag", c.To)
+	spec := harness.HealthTimeout(c.healthSeconds())
+	spec["version"] = c.To
+	harness.Mistakes["scheduler"].AddTo(spec)
+	c.PatchPlane(ctx, spec)
+	r.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
+	c.WaitNone(ctx, "a write under the new release", func(ctx context.Context) []string {
+		node := &corev1.Node{}
+		harness.Require(c.Workload.Get(ctx, client.ObjectKey{Name: c.server.Status.NodeRef.Name}, node))
+		if node.Status.NodeInfo.KubeletVersion != c.To {
+			return []string{"the kubelet has the previous release"}
+		}
+		harness.Require(client.IgnoreAlreadyExists(restores.WriteMarker(ctx, c.Cluster, "after")))
+		return nil
+	})
+	disturb()
+	message := c.WaitForOperator(ctx, "restored the previous release").Message
+	r.Figure(timeline.Took("rollback "+how, time.Since(began)))
+	since, err := time.Parse(time.RFC3339, append(lostSince.FindStringSubmatch(message), "", "")[1])
+	r.Check("status", "says which writes are lost", err == nil && since.After(began.Add(-time.Second)), "%s", harness.Shorten(message))
+	c.lost.add(since)
+	c.WaitHost(ctx, old)
+	restores.CheckKept(ctx, c.Cluster, "data "+how)
+
+	r.Note("setting the spec back")
+	spec = harness.HealthTimeout(nil)
+	spec["version"] = c.From
+	spec["serverConfig"] = harness.Fields{"kubeScheduler": nil}
+	c.PatchPlane(ctx, spec)
+	r.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
+	c.Reach(ctx, old)
+	c.CheckNothingLeft(ctx)
+}
+
+// healthSeconds is long enough for a first start of the new release.
+func (c *rollback) healthSeconds() int {
+	if harness.Published {
+		return 4 * changes.ShortHealthSeconds
+	}
+	return 2 * changes.ShortHealthSeconds
+}
+
+// hasMarker reports whether the data contain a marker.
+func hasMarker(ctx context.Context, c *changes.InPlace, name string) (has bool) {
+	c.WaitNone(ctx, "an answer about "+name, func(ctx context.Context) []string {
+		err := c.Workload.Get(ctx, client.ObjectKeyFromObject(restores.Marker(name)), restores.Marker(name))
+		if has = err == nil; !has && !apierrors.IsNotFound(err) {
+			return []string{err.Error()}
+		}
+		return nil
+	})
+	return has
+}
