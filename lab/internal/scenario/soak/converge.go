@@ -64,10 +64,13 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		if len(out) == 0 {
 			out = o.serverFaults(ctx)
 		}
+		if len(out) == 0 {
+			out = o.notRebooted(ctx)
+		}
 		if len(out) == 0 && o.Spec.Pool != nil {
 			out = o.InheritedMarks(ctx)
 		}
-		if len(out) == 0 && (o.inPlace || len(o.rotations) > 0) {
+		if len(out) == 0 && o.restartsServers() {
 			out = slices.Concat(changes.Marks(ctx, o.Cluster),
 				changes.HostFaults(ctx, o.Cluster, changes.HostState{Version: o.Spec.Version, Setting: o.setting}))
 		}
@@ -76,6 +79,10 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		out = append(out, err.Error())
 	}
 	return out
+}
+
+func (o *operator) restartsServers() bool {
+	return o.inPlace || len(o.rotations) > 0 || o.bootIDs != nil
 }
 
 // serverFaults looks at the servers themselves, because the status of the control plane may be wrong or late.

@@ -57,14 +57,15 @@ type operator struct {
 	git *gitops.Git
 	backups
 	schedule
+	site
 }
 
 // play plays the steps, undoes what holds the cluster up, and records the findings about the converged cluster.
 func (o *operator) play(ctx context.Context, steps []step) {
 	o.acted, o.remedies = time.Now(), map[*clusterv1.Machine]control.Fault{}
-	o.Clients.Unexpected = func(w probe.Write) bool { return judge.MayBeLost(o.Run.Log.Events(), w.At) }
+	o.Clients.Unexpected = func(w probe.Write) bool { return judge.MayBeLost(o.Run.Log.Events(), w.At) || o.lost.Contain(w.At) }
 	o.inPlace = contains(steps, "in-place")
-	if o.inPlace || contains(steps, "rotate") {
+	if o.inPlace || contains(steps, "rotate", "reboot-all", "restore-on-host") {
 		o.Machines.FollowPorts(ctx, o.Run.Lab.DialContext)
 	}
 	if contains(steps, "rotate") {
@@ -92,6 +93,11 @@ func (o *operator) play(ctx context.Context, steps []step) {
 	if o.Spec.Servers == 1 && o.Spec.MaxSurge == 0 {
 		o.Run.Note("after the last step: surge=1")
 		o.setSurge(ctx, "1")
+	}
+	if o.Spec.Servers == 2 && o.bootIDs != nil {
+		o.Run.Note("after the last step: two servers can't reboot")
+		o.setRebootAfter(ctx, nil)
+		o.bootIDs = nil
 	}
 	o.converge(ctx)
 	o.Run.Figure(timeline.Took("from the first change to a complete cluster", time.Since(o.Began)))

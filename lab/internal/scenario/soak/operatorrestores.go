@@ -116,17 +116,22 @@ func (o *operator) restoreNewest(ctx context.Context, _ string) {
 		// Git has the last word about the token, however long its pause is.
 		o.retry(ctx, o.git.Sync)
 	}
+	o.checkLost(ctx, o.latest.name)
+	// The data contain the budget of their time.
+	if o.budget > 0 {
+		setBudget(o.budget)(o, ctx, "")
+	}
+}
+
+// checkLost records that a restore has brought back the data of the newest snapshot.
+func (o *operator) checkLost(ctx context.Context, restore string) {
 	var err error
 	o.retry(ctx, func(ctx context.Context) error {
 		later := restores.Marker(o.newestSnapshot)
 		err = o.Workload.Get(ctx, client.ObjectKeyFromObject(later), later)
 		return client.IgnoreNotFound(err)
 	})
-	o.Run.Check(o.latest.name, "has lost a write after the snapshot", apierrors.IsNotFound(err), "ConfigMap %s", o.newestSnapshot)
-	// The data contain the budget of their time.
-	if o.budget > 0 {
-		setBudget(o.budget)(o, ctx, "")
-	}
+	o.Run.Check(restore, "has lost a write after the snapshot", apierrors.IsNotFound(err), "ConfigMap %s", o.newestSnapshot)
 }
 
 func (o *operator) cancel(ctx context.Context, _ string) {

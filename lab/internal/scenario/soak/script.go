@@ -75,7 +75,7 @@ func (in intent) take(op operation, argument string) {
 }
 
 // kinds are the optional kinds of steps in a random list.
-type kinds struct{ restores, inPlace, rotations, git, windows bool }
+type kinds struct{ restores, inPlace, rotations, git, windows, site bool }
 
 // fewestSteps is the length of the shortest list with these kinds.
 func (k kinds) fewestSteps() (n int) {
@@ -95,6 +95,9 @@ func (k kinds) fewestSteps() (n int) {
 	}
 	if k.windows {
 		n += 3
+	}
+	if k.site {
+		n += 2
 	}
 	return max(n, 1)
 }
@@ -121,12 +124,15 @@ func randomSteps(seed uint64, servers, count int, with kinds) []step {
 	if with.windows {
 		from = slices.Concat(from, scheduleOperations)
 	}
+	if with.site {
+		from = slices.Concat(from, siteOperations)
+	}
 	var urn []operation
 	for _, op := range from {
 		urn = append(urn, slices.Repeat([]operation{op}, op.weight)...)
 	}
 	for {
-		if steps := draw(random, urn, servers, count, with); with.areIn(steps) {
+		if steps := draw(random, urn, servers, count, with); with.areIn(steps) && (!with.site || coversSite(steps, servers)) {
 			return steps
 		}
 	}
@@ -176,7 +182,7 @@ func draw(random *rand.Rand, urn []operation, servers, count int, with kinds) []
 		steps = append(steps, step{op.name, argument})
 		drawn++
 		moments := replacementMoments
-		if changesInPlace(in["in-place"]) {
+		if changesInPlace(in["in-place"]) || op.name == "reboot-all" {
 			moments = inPlaceMoments
 		}
 		switch chance := random.IntN(10); {

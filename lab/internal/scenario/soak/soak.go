@@ -84,6 +84,7 @@ func Command(start harness.StartFunc) *cobra.Command {
 	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
 	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
 	f.BoolVar(&s.windows, "windows-and-slots", false, "also close and open a maintenance window, and occupy the only rollout slot")
+	f.BoolVar(&s.site, "site", false, "also reboot all hosts, and restore a single server without a bucket")
 	f.BoolVar(&s.git, "git", false, "add a second writer that sets Secrets and operations back to their state in Git; draws restores and rotations")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
@@ -100,6 +101,9 @@ func Command(start harness.StartFunc) *cobra.Command {
 	c.MarkFlagsMutuallyExclusive("play", "in-place")
 	c.MarkFlagsMutuallyExclusive("play", "rotations")
 	c.MarkFlagsMutuallyExclusive("play", "windows-and-slots")
+	for _, other := range []string{"play", "restores", "rotations", "git"} {
+		c.MarkFlagsMutuallyExclusive("site", other)
+	}
 	// A list with all the promised steps would be too rare to draw.
 	c.MarkFlagsMutuallyExclusive("git", "windows-and-slots")
 	c.MarkFlagsMutuallyExclusive("restores", "windows-and-slots")
@@ -154,6 +158,9 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 	s.balancer, s.pool = cmp.Or(s.balancer, randomBalancer(s.seed, s.balancers())), cmp.Or(s.pool, randomPool(s.seed))
 	if contains(steps, "drop-all") && s.balancer != string(harness.DropDeletedMachines) {
 		return fmt.Errorf("the step drop-all needs --balancer %s", harness.DropDeletedMachines)
+	}
+	if contains(steps, "restore-on-host") && contains(steps, "snapshot", "rotate") {
+		return errors.New("the step restore-on-host needs a cluster without a bucket: remove the steps snapshot and rotate")
 	}
 	if contains(steps, "delete-synced") && !s.git {
 		return errors.New("the step delete-synced needs --git")

@@ -2,7 +2,6 @@ package site
 
 import (
 	"context"
-	"time"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -48,18 +47,4 @@ func powerOff(ctx context.Context, c *changes.InPlace, m *clusterv1.Machine) {
 func powerOn(ctx context.Context, c *changes.InPlace, m *clusterv1.Machine) {
 	c.Disturb(ctx, m, control.Boot)
 	c.Run.Log.Append(timeline.Event{Kind: timeline.FaultEnded, Machine: m.Name, Node: m.Status.NodeRef.Name})
-}
-
-// losses are the periods whose writes a scenario gives up.
-type losses [][2]time.Time
-
-func (l *losses) add(from time.Time) { *l = append(*l, [2]time.Time{from, time.Now()}) }
-
-func (l *losses) contain(at time.Time) bool {
-	for _, period := range *l {
-		if at.After(period[0]) && at.Before(period[1]) {
-			return true
-		}
-	}
-	return false
 }

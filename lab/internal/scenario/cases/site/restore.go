@@ -33,7 +33,7 @@ type localRestore struct {
 	server *clusterv1.Machine
 	file   string
 	asked  time.Time
-	lost   losses
+	lost   restores.Losses
 }
 
 func playRestoreLocal(ctx context.Context, r *harness.Run) {
@@ -41,7 +41,7 @@ func playRestoreLocal(ctx context.Context, r *harness.Run) {
 	c.InPlace, c.server = startSingle(ctx, r, harness.Spec{
 		Name: "local", Version: harness.VersionOld, MaxSurge: 1, BackupConfig: harness.Fields{"scheduleCron": "* * * * *", "retention": "30"},
 	})
-	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.contain(w.At) }
+	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.Contain(w.At) }
 	pods := c.RunWorkerPods(ctx)
 	harness.Require(restores.WriteMarker(ctx, c.Cluster, "before"))
 	c.asked = time.Now()
@@ -105,7 +105,7 @@ func (c *localRestore) confirm(ctx context.Context, name string) *restores.Resto
 func (c *localRestore) complete(ctx context.Context, order *restores.Restore) {
 	began := time.Now()
 	order.ExpectEnd(ctx, "Completed")
-	c.lost.add(c.asked)
+	c.lost.Add(c.asked)
 	c.WaitComplete(ctx, 1, c.Spec.Version)
 	c.Run.Figure(timeline.Took("restore "+order.Object.GetName(), time.Since(began)))
 	restores.CheckKept(ctx, c.Cluster, "data after restore "+order.Object.GetName())

@@ -37,7 +37,7 @@ type rollback struct {
 	*changes.InPlace
 	harness.Upgrade
 	server *clusterv1.Machine
-	lost   losses
+	lost   restores.Losses
 }
 
 func playMinorRollsBack(ctx context.Context, r *harness.Run) {
@@ -49,7 +49,7 @@ func playMinorRollsBack(ctx context.Context, r *harness.Run) {
 		harness.Require(errors.New("the scenario needs releases of two minor versions"))
 	}
 	c.InPlace, c.server = startSingle(ctx, r, harness.Spec{Name: "back", Version: c.From, InPlace: changes.RequireInPlace, Files: []any{earlyCompaction}})
-	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.contain(w.At) }
+	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.Contain(w.At) }
 	c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{"inPlace": harness.Fields{"restoreOnFailure": true}}})
 	c.ProvidePublished(ctx, c.To)
 	harness.Require(restores.WriteMarker(ctx, c.Cluster, "before"))
@@ -99,7 +99,7 @@ func (c *rollback) fail(ctx context.Context, how string, disturb func()) {
 	r.Figure(timeline.Took("rollback "+how, time.Since(began)))
 	since, err := time.Parse(time.RFC3339, append(lostSince.FindStringSubmatch(message), "", "")[1])
 	r.Check("status", "says which writes are lost", err == nil && since.After(began.Add(-time.Second)), "%s", harness.Shorten(message))
-	c.lost.add(since)
+	c.lost.Add(since)
 	c.WaitHost(ctx, old)
 	restores.CheckKept(ctx, c.Cluster, "data "+how)
 
