@@ -144,12 +144,18 @@ func (h *Host) PowerOff() {
 // Shutdown turns the host off as `systemctl poweroff` does.
 func (h *Host) Shutdown() {
 	h.t.Helper()
-	out, err := h.Try("systemctl poweroff") // the shutdown may kill the command
+	h.t.Log(h.Try("systemctl poweroff")) // the shutdown may kill the command
+	h.AwaitEnd()
+}
+
+// AwaitEnd waits until the host has shut down. A reboot also ends there.
+func (h *Host) AwaitEnd() {
+	h.t.Helper()
 	select {
 	case <-h.ended:
 		h.PowerOff()
 	case <-time.After(patience):
-		h.t.Fatalf("the host did not shut down: %v: %s", err, out)
+		h.t.Fatal("the host did not shut down")
 	}
 }
 

@@ -110,8 +110,10 @@ func report(ctx context.Context, node, version string, components map[string][]s
 			err = put("pods", object{"items": pods})
 		}
 		_, noCNI := os.Stat("/cni")
+		bootID, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
+		info := object{"kubeletVersion": version, "bootID": strings.TrimSpace(string(bootID))}
 		if err := errors.Join(err,
-			put("node", object{"status": object{"nodeInfo": object{"kubeletVersion": version}, "conditions": readiness(noCNI == nil)}}),
+			put("node", object{"status": object{"nodeInfo": info, "conditions": readiness(noCNI == nil)}}),
 			put("lease", object{"spec": object{"renewTime": time.Now()}}),
 		); err != nil {
 			fmt.Fprintln(os.Stderr, err)
