@@ -159,6 +159,8 @@ type Membership struct {
 	at      time.Time
 	leader  Member
 	known   map[uint64]Member
+	// mayReset is true while the operator lets the only server replace its data.
+	mayReset bool
 }
 
 // FollowMembers polls the member list until ctx ends and notes what changed.
@@ -211,7 +213,11 @@ func (m *Membership) leaderFirst(addresses []string) []string {
 func (m *Membership) take(list []Member, asked time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, e := range memberEvents(m.members, list, m.leader.ID) {
+	events := memberEvents(m.members, list, m.leader.ID)
+	if m.mayReset && isSameOnlyServer(m.members, list) {
+		events = nil
+	}
+	for _, e := range events {
 		e.Since = m.at
 		m.log.Append(e)
 	}
@@ -224,6 +230,17 @@ func (m *Membership) take(list []Member, asked time.Time) {
 			m.known[member.ID] = member
 		}
 	}
+}
+
+// AllowReset sets whether the only server may get another member. That is then no removal.
+func (m *Membership) AllowReset(allowed bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.mayReset = allowed
+}
+
+func isSameOnlyServer(before, now []Member) bool {
+	return len(before) == 1 && len(now) == 1 && before[0].Node == now[0].Node
 }
 
 // memberEvents returns the differences between two lists.

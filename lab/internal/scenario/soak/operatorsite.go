@@ -75,6 +75,8 @@ func (o *operator) restoreOnHost(ctx context.Context, fault string) {
 	order := o.ask(ctx, o.nextName("restore"), o.newestFile, "")
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
 	o.acted = time.Now()
+	o.Members.AllowReset(true)
+	defer o.Members.AllowReset(false)
 	order.AcceptLoss(ctx)
 	o.expect(ctx, "down")
 	if fault == "manager" {
@@ -87,5 +89,6 @@ func (o *operator) restoreOnHost(ctx context.Context, fault string) {
 	}
 	order.ExpectEnd(ctx, "Completed")
 	o.lost.Add(began)
+	o.wait(ctx, settled)
 	o.checkLost(ctx, order.Object.GetName())
 }

@@ -95,6 +95,7 @@ func (c *localRestore) confirm(ctx context.Context, name string) *restores.Resto
 		return nil
 	})
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
+	c.Members.AllowReset(true)
 	c.WaitNone(ctx, "the confirmation", func(ctx context.Context) []string {
 		order.AcceptLoss(ctx)
 		return nil
@@ -106,7 +107,7 @@ func (c *localRestore) complete(ctx context.Context, order *restores.Restore) {
 	began := time.Now()
 	order.ExpectEnd(ctx, "Completed")
 	c.lost.Add(c.asked)
-	c.WaitComplete(ctx, 1, c.Spec.Version)
+	c.EndReset(ctx)
 	c.Run.Figure(timeline.Took("restore "+order.Object.GetName(), time.Since(began)))
 	restores.CheckKept(ctx, c.Cluster, "data after restore "+order.Object.GetName())
 	c.CheckNothingLeft(ctx)

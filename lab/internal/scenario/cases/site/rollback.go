@@ -80,6 +80,7 @@ func playMinorRollsBack(ctx context.Context, r *harness.Run) {
 func (c *rollback) fail(ctx context.Context, how string, disturb func()) {
 	r, began, old := c.Run, time.Now(), changes.HostState{Version: c.From}
 	r.Note("setting version %s with a bad flag", c.To)
+	c.Members.AllowReset(true)
 	spec := harness.HealthTimeout(c.healthSeconds())
 	spec["version"] = c.To
 	harness.Mistakes["scheduler"].AddTo(spec)
@@ -110,6 +111,7 @@ func (c *rollback) fail(ctx context.Context, how string, disturb func()) {
 	c.PatchPlane(ctx, spec)
 	r.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
 	c.Reach(ctx, old)
+	c.EndReset(ctx)
 	c.CheckNothingLeft(ctx)
 }
 

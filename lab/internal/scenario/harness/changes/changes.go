@@ -213,6 +213,13 @@ func (c *InPlace) CheckNothingLeft(ctx context.Context) {
 	r.Check("machines", "none was created", created == 0, "%d created", created)
 }
 
+// EndReset takes the member of the only server, which has replaced its data, as the one that must survive.
+func (c *InPlace) EndReset(ctx context.Context) {
+	c.WaitComplete(ctx, 1, c.Spec.Version)
+	c.memberIDs = c.MemberIdentities(ctx)
+	c.Members.AllowReset(false)
+}
+
 // CheckPods checks that the slow pods still have the same containers.
 func (c *InPlace) CheckPods(ctx context.Context) {
 	c.Run.CheckNone("pods", "none was restarted", harness.Diff(c.pods, harness.Must(c.Containers(ctx, harness.SlowLabels))), "%d pods", len(c.pods))
