@@ -36,7 +36,7 @@ check_data() {
     need_space "$db" $((size * 3 / 1048576 + 256))
 }
 
-# copy_snapshot NAME: makes the copy for a rollback, while a failure still costs nothing. RKE2 may have zipped the file.
+# copy_snapshot NAME TIME: makes the copy for a rollback, while a failure still costs nothing. RKE2 may have zipped the file.
 copy_snapshot() {
     step="copy the snapshot $1"
     folder=$(current_value etcd-snapshot-dir)
@@ -44,7 +44,7 @@ copy_snapshot() {
     [ -f "$file" ] || fail "The snapshot $file is missing."
     case $file in *.zip) gzip -dc <"$file" >"$own_copy" ;; *) cp "$file" "$own_copy" ;; esac
     check_snapshot "$own_copy"
-    lost="All writes since $(date -u -d "@$(basename "${1##*-}" .zip)" +%Y-%m-%dT%H:%M:%SZ) are lost."
+    lost="All writes since $2 are lost."
     raise_revision "$own_copy" || lost="$lost Restart rke2-agent on each worker, or the worker can miss new pods."
     check_snapshot "$own_copy"
     printf '%s' "$lost" >before.lost

@@ -109,12 +109,13 @@ prepare() {
 
 save_snapshot() {
     [ ! -e reversible ] && [ ! -e alone ] && [ ! -e snapshot ] && [ "$service" = server ] && has_etcd || return 0
+    taken=$(date -u +%Y-%m-%dT%H:%M:%SZ) # the time in the name is rounded, and can be after the snapshot
     try 'save a local snapshot of etcd' timeout 300 "$program" etcd-snapshot save --name="before-${dir##*/}" --etcd-s3=false
     name=$(printf '%s\n' "$output" | sed -n 's/.*Snapshot \([^ ]*\) saved.*/\1/p' | head -n 1)
     saved="The local snapshot ${name:-before-${dir##*/}} has the data from before the change."
     remarks="$remarks $saved"
     echo "$saved"
-    [ ! -e rolls-back ] || copy_snapshot "$name"
+    [ ! -e rolls-back ] || copy_snapshot "$name" "$taken"
 }
 
 begin() {
