@@ -11,6 +11,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/inplace"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rollout"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/scripted"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/site"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
@@ -27,6 +28,7 @@ func onReleases() []string {
 	onBoth := []harness.Scenario{
 		rollout.FoundingBug, rollout.Scale313, rollout.SingleServerReplace, scripted.HostKilledDraining,
 		inplace.Single, inplace.BadFlag, inplace.PatchThree,
+		site.MinorRollsBack, site.RestoreLocal, site.RebootSingle, site.WorkerCertificates,
 	}
 	for _, s := range slices.Concat(onBoth, onlyOnReleases) {
 		names = append(names, s.Name)

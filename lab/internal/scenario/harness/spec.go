@@ -238,6 +238,9 @@ func (s Spec) etcd() Fields {
 	if len(s.EtcdEnv) > 0 {
 		settings["customConfig"] = Fields{"extraEnv": s.EtcdEnv}
 	}
+	if s.BackupConfig != nil {
+		settings["backupConfig"] = s.BackupConfig
+	}
 	if s.Backups != nil {
 		config := Fields{"s3": Fields{
 			"endpoint": s.Backups.Endpoint, "bucket": s.Backups.Bucket, "folder": s.Name,

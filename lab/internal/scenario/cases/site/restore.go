@@ -83,6 +83,9 @@ func (c *localRestore) goBack(ctx context.Context) {
 	c.confirm(ctx, "unhealthy").ExpectEnd(ctx, "Refused")
 	c.PatchPlane(ctx, harness.HealthTimeout(nil))
 	c.WaitComplete(ctx, 1, c.Spec.Version)
+	c.WaitNone(ctx, "the record of the restart to go", func(ctx context.Context) []string {
+		return strings.Fields(harness.Must(c.Servers(ctx))[0].Annotations[controlplanev1.ChangeAnnotation])
+	})
 	c.Run.Check("data", "are the present ones after a restore that has failed", hasMarker(ctx, c.InPlace, "after"), "ConfigMap after")
 	onHost(ctx, c.InPlace, c.server, "rm "+dropIn+" && systemctl daemon-reload")
 }
@@ -96,6 +99,7 @@ func (c *localRestore) confirm(ctx context.Context, name string) *restores.Resto
 	})
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
 	c.Members.AllowReset(true)
+	c.Run.Log.Append(timeline.Event{Kind: timeline.SpecChanged}) // another request
 	c.WaitNone(ctx, "the confirmation", func(ctx context.Context) []string {
 		order.AcceptLoss(ctx)
 		return nil
@@ -118,7 +122,9 @@ func (c *localRestore) checkListed(ctx context.Context) {
 	c.WaitNone(ctx, "an RKE2Snapshot of a scheduled snapshot", func(ctx context.Context) []string {
 		list := &controlplanev1.RKE2SnapshotList{}
 		harness.Require(c.Run.Management.List(ctx, list, client.InNamespace(harness.Namespace), client.HasLabels{controlplanev1.ScheduledSnapshotLabel}))
-		if !slices.ContainsFunc(list.Items, func(s controlplanev1.RKE2Snapshot) bool { return s.Status.OnHost }) {
+		if !slices.ContainsFunc(list.Items, func(s controlplanev1.RKE2Snapshot) bool {
+			return s.Status.OnHost && strings.Contains(s.Status.File, "etcd-snapshot")
+		}) {
 			return []string{"none is listed"}
 		}
 		return nil

@@ -2,7 +2,6 @@ package site
 
 import (
 	"context"
-	"errors"
 	"regexp"
 	"strings"
 	"time"
@@ -25,7 +24,8 @@ var MinorRollsBack = harness.Scenario{
 	Name: "minor-rolls-back",
 	Purpose: "A minor upgrade of the only server fails twice, and the host goes back to its release and its snapshot: without a " +
 		"manager, and with a power loss in the middle. The status names the lost writes, the worker works, and the spec is set back.",
-	Play: playMinorRollsBack,
+	MinorUpgrade: true,
+	Play:         playMinorRollsBack,
 }
 
 // earlyCompaction makes a new cluster like one that is older than ten minutes.
@@ -44,9 +44,6 @@ func playMinorRollsBack(ctx context.Context, r *harness.Run) {
 	c := &rollback{Upgrade: harness.Upgrade{From: harness.VersionOld, To: harness.VersionMinor}}
 	if harness.Published {
 		c.Upgrade = harness.MinorUpgrade
-	}
-	if c.To == "" {
-		harness.Require(errors.New("the scenario needs releases of two minor versions"))
 	}
 	c.InPlace, c.server = startSingle(ctx, r, harness.Spec{Name: "back", Version: c.From, InPlace: changes.RequireInPlace, Files: []any{earlyCompaction}})
 	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.Contain(w.At) }
