@@ -161,6 +161,7 @@ func TestStates(t *testing.T) {
 		{"stale!", "?", "the manager has not reported on the current spec"}:              {edited(patience)},
 		{"stale!", "-", "the manager has not reported on the current spec"}:              {noDetails, func(cp *plane) { cp.Status.ObservedGeneration = -1 }},
 		{"ready", "1", "no backup"}:                                                      {func(cp *plane) { cp.Status.NewestSnapshot = nil }},
+		{"ready", "1", "the backup dies with the disk of the server"}:                    {func(cp *plane) { cp.Status.NewestSnapshot.OnHost = true }},
 		{"provisioning", "-", "creating: not started yet"}:                               {noStatus, func(cp *plane) { cp.CreationTimestamp = ago(0) }},
 		{"unknown!", "-", "no status: check that the manager runs"}:                      {noStatus, condition("Reconciling", "True", "", "")},
 		{"unknown!", "-", "no status: no Cluster owns the control plane"}:                {noStatus, func(cp *plane) { cp.OwnerReferences = nil }},
