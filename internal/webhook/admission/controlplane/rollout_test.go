@@ -18,6 +18,20 @@ func strategyOf(surge int32) *controlplanev1.RolloutStrategy {
 	return &controlplanev1.RolloutStrategy{RollingUpdate: &controlplanev1.RollingUpdate{MaxSurge: ptr.To(intstr.FromInt32(surge))}}
 }
 
+// site sets the number of servers and the mode, and changes the rollout.
+func site(servers int32, mode controlplanev1.InPlaceMode, change func(*controlplanev1.RolloutSpec)) func(*controlPlane) {
+	return func(cp *controlPlane) {
+		cp.Spec.Replicas, cp.Spec.Rollout.InPlace.Mode = &servers, mode
+		change(&cp.Spec.Rollout)
+	}
+}
+
+func snapshotBefore(r *controlplanev1.RolloutSpec) {
+	r.SnapshotBefore = controlplanev1.SnapshotBeforeRollout
+}
+func rollsBack(r *controlplanev1.RolloutSpec) { r.InPlace.RestoreOnFailure = true }
+func reboots(r *controlplanev1.RolloutSpec)   { r.RebootAfter.Time = time.Unix(1800000000, 0) }
+
 // Both names of a setting are accepted. Different values are refused, because the meaning is unknown.
 func TestTwoShapesOfASetting(t *testing.T) {
 	remediation := func(old controlplanev1.RemediationStrategy, given controlplanev1.RemediationSpec) func(*controlPlane) {
@@ -77,7 +91,21 @@ func TestTwoShapesOfASetting(t *testing.T) {
 		"certificates, a year": {change: func(cp *controlPlane) { cp.Spec.Rollout.Before.CertificatesExpiryDays = ptr.To[int32](365) },
 			want: want{Warnings: []string{"spec.rollout.before.certificatesExpiryDays: RKE2's certificates are valid for 365 days, so Drover can act only"}}},
 		"snapshot without a bucket": {change: func(cp *controlPlane) { cp.Spec.Rollout.SnapshotBefore = controlplanev1.SnapshotBeforeRollout },
-			want: want{Errors: []string{"spec.serverConfig.etcd.backupConfig.s3: Required value: a snapshot before a rollout needs a bucket: set the bucket, or remove spec.rollout.snapshotBefore"}}},
+			want: want{Errors: []string{"spec.serverConfig.etcd.backupConfig.s3: Required value: a snapshot before a rollout needs a bucket, " +
+				"unless a single server is changed in place: set the bucket, or remove spec.rollout.snapshotBefore"}}},
+		"snapshot on the host": {change: site(1, controlplanev1.InPlacePrefer, snapshotBefore)},
+		"snapshot on a host that is replaced": {change: site(1, "", snapshotBefore),
+			want: want{Errors: []string{"spec.serverConfig.etcd.backupConfig.s3: Required value"}}},
+		"snapshot on one of three hosts": {change: site(3, controlplanev1.InPlacePrefer, snapshotBefore),
+			want: want{Errors: []string{"spec.serverConfig.etcd.backupConfig.s3: Required value"}}},
+		"rollback of the only server": {change: site(1, controlplanev1.InPlaceRequire, rollsBack)},
+		"rollback of three servers": {change: site(3, controlplanev1.InPlaceRequire, rollsBack),
+			want: want{Warnings: []string{"spec.rollout.inPlace.restoreOnFailure: has no effect"}}},
+		"rollback without changes in place": {change: site(1, "", rollsBack),
+			want: want{Warnings: []string{"spec.rollout.inPlace.restoreOnFailure: has no effect"}}},
+		"reboot of three servers": {change: site(3, "", reboots)},
+		"reboot of two servers": {change: site(2, "", reboots),
+			want: want{Warnings: []string{"spec.replicas: 2 servers", "spec.rollout.rebootAfter: no host reboots"}}},
 		"snapshot with a bucket": {change: func(cp *controlPlane) {
 			cp.Spec.Rollout.SnapshotBefore = controlplanev1.SnapshotBeforeRollout
 			cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com", EnforceSSLVerify: ptr.To(true)}
