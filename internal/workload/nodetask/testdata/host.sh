@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Imitates the programs of a host in the folder $ROOT. A test chooses a fault with a file in that folder.
 D=$ROOT/data
+DB=$D/server/db BOOT_ID=$ROOT/proc/sys/kernel/random/boot_id
 export LC_ALL=C
 
 set_up() {
@@ -11,6 +12,9 @@ set_up() {
         chmod +x "$program"
     done
     printf '%s\n' '[Service]' "EnvironmentFile=-$ROOT/etc/default/%N" "ExecStart=$ROOT/bin/rke2 $SERVICE" 'ExecStopPost=-/bin/sh -c true' >unit
+    mkdir -p proc/1 "${BOOT_ID%/*}"
+    echo '1 (the init) S 0 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 0' >proc/1/stat
+    echo b >"$BOOT_ID"
     echo 100.0 >proc/uptime
     echo 'btime 1000' >proc/stat
     printf 'kube-apiserver\0--encryption-provider-config=%s\0' "$D/server/cred/encryption-config.json" >proc/7/cmdline
@@ -25,7 +29,7 @@ set_up() {
     : >starts
 }
 
-sync() { :; }
+sync() { count_step; }
 journalctl() { :; }
 df() { printf '\n- - - 9999999\n'; }
 timeout() { shift && "$@"; }
@@ -51,8 +55,28 @@ lose_power() {
     exit 1
 }
 
+# count_step [PID]: with the file unsteady, notes at each step of a switch what a boot would start. The power also fails
+# at the first step of each phase, then at the second, and so on. That ends the task even from a subshell.
+count_step() {
+    [ -e "$ROOT/unsteady" ] && [ -e before.release ] && [ ! -e phase.stage ] || return 0
+    is_held || state >>"$ROOT/unsteady"
+    for current in phase.*; do :; done
+    passed=0 allowed=0
+    [ ! -e "$ROOT/run/$current" ] || read -r passed <"$ROOT/run/$current"
+    [ ! -e "$ROOT/losses.$current" ] || read -r allowed <"$ROOT/losses.$current"
+    echo $((passed + 1)) >"$ROOT/run/$current"
+    [ "$passed" = "$allowed" ] && [ ! -e ../switch.result ] || return 0
+    echo $((allowed + 1)) >"$ROOT/losses.$current"
+    : >"$ROOT/power-loss.happened"
+    command kill -s KILL "${1:-$$}"
+    exit 1
+}
+
+rm() { command rm "$@" && case $* in *"$D/server/"*) count_step ;; esac; }
+
 boot() {
-    rm -f "$ROOT"/run/* "$ROOT/active"
+    rm -rf "$ROOT"/run/* "$ROOT/active" "$ROOT/proc/9"
+    sed -i 's/$/b/' "$BOOT_ID"
     for _ in 1 2 3; do ! start || return 0; done
 }
 
@@ -61,8 +85,55 @@ systemctl() {
     cat*) cat "$ROOT/unit" ;;
     stop*) rm -f "$ROOT/active" && lose_power stop ;;
     start*) lose_power start && { [ -e "$ROOT/active" ] || start || true; } ;;
+    daemon-reload) count_step ;;
+    reboot) reboot ;;
     is-active*) lose_power check && [ -e "$ROOT/active" ] ;;
     esac
+}
+
+# reboot: the task ends at its next call of systemctl.
+reboot() {
+    echo reboot >>"$ROOT/commands"
+    [ ! -e "$ROOT/inhibited" ] || { echo 'Operation inhibited' && return 1; }
+    [ -e "$ROOT/ignores-reboot" ] || : >"$ROOT/power-loss.start"
+}
+
+is_held() {
+    drop_in=$ROOT/etc/systemd/system/rke2-$SERVICE.service.d/drover-data.conf
+    [ -e "$drop_in" ] && [ -e "$(sed -n 's/^ConditionPathExists=!//p' "$drop_in")" ]
+}
+
+# state: prints the name of the data, the identity and the setting debug.
+state() {
+    awk '$1 == "data" { data = $2 } FILENAME ~ /identity$/ { identity = $1 } $1 == "debug:" { debug = $2 }
+        END { print data "/" identity "/" debug }' \
+        "$DB/etcd/member/snap/db" "$D/server/tls/identity" "$ROOT/etc/rancher/rke2/config.yaml" 2>/dev/null || echo incomplete
+}
+
+# serve: notes each start in the file served, if there is one. The data "bad" do not start. With debug, RKE2 changes the
+# data like a new minor version, and fails.
+serve() {
+    [ -e "$ROOT/served" ] || return 0
+    served=$(state)
+    echo "$served" >>"$ROOT/served"
+    run_etcd
+    [ "${served##*/}" = false ] || { printf '\ndata migrated\n' >>"$DB/etcd/member/snap/db" && return 1; }
+    [ "${served%%/*}" != bad ]
+}
+
+run_etcd() { mkdir -p "$ROOT/proc/9" && printf 'etcd\0--config-file=%s\0' "$DB/etcd/config" >"$ROOT/proc/9/cmdline"; }
+
+# reset FILE: ends with status 0 also after an error, as RKE2 does.
+reset() {
+    [ ! -e "$ROOT/proc/9" ] && [ ! -e "$DB/reset-flag" ] || return
+    mv "$DB/etcd" "$DB/etcd-old-$(date +%s%N)"
+    mkdir -p "$DB/etcd/member/snap"
+    sed -n 's/^data //p' "$1" >"$D/server/tls/identity"
+    count_step "$PPID"
+    head -c -32 "$1" >"$DB/etcd/member/snap/db"
+    [ ! -e "$ROOT/reset-fails" ] || { echo 'level=error msg="no space for old-s3cret"' && return; }
+    run_etcd
+    : >"$DB/reset-flag"
 }
 
 hook() {
@@ -95,6 +166,8 @@ listen() {
 }
 
 start() {
+    ! is_held || return 0
+    serve || return
     hook ExecStartPre
     token=$(cat "$ROOT"/etc/rancher/rke2/config.yaml "$ROOT"/etc/rancher/rke2/config.yaml.d/*.yaml 2>/dev/null |
         sed -n "s/^token: '*\\([^']*\\).*/\\1/p" | tail -n 1)
@@ -119,6 +192,10 @@ rke2() {
     certificate) [ ! -e "$ROOT/active" ] || echo 'RKE2 runs' >>"$ROOT/commands" ;;
     esac
     echo "$*" | sed "s|$ROOT||" >>"$ROOT/commands"
+    case $* in
+    *--cluster-reset-restore-path=*) all=$* && reset "${all##*=}"; return ;;
+    'etcd-snapshot save'*) [ ! -e "$DB/snapshots/saved-1700000000" ] || echo 'Snapshot saved-1700000000 saved.' ;;
+    esac
     [ "$1" = certificate ] || return 0
     [ ! -e "$ROOT/command-fails" ] || { echo 'level=fatal msg="no space for old-s3cret"' && return 1; }
     mkdir -p "$D/$SERVICE/tls-$(date +%s%N)"
@@ -129,6 +206,7 @@ rke2() {
 kubectl() {
     case $* in
     *--raw=/metrics) cat "$ROOT/metrics" ;;
+    *bootID*) cat "$ROOT/reported-boot" 2>/dev/null || cat "$BOOT_ID" ;;
     *' get node '*) echo 'v1.34.2+rke2r1 True' ;;
     *' get lease '*) cat "$ROOT/proc/uptime" ;;
     *' get pods '*) awk '$1 == "uid:" { name = FILENAME; gsub(/.*\/|\.yaml/, "", name); print name "-n", $2, "True" }' "$D"/agent/pod-manifests/* ;;

@@ -1,0 +1,174 @@
+package nodetask
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/drover-project/drover/internal/render/hostchange"
+)
+
+const (
+	// snapshotFile is also what the imitated RKE2 names as the snapshot that it has saved.
+	snapshotFile = "/data/server/db/snapshots/saved-1700000000"
+	// dataFiles prints the folders with data, and the file that holds RKE2.
+	dataFiles = "find data/server/db etc -name 'etcd*' -prune -o -name 'drover-*' -prune -print | sort | xargs; echo data/server/db/etcd*"
+	onlyEtcd  = "data/server/db/etcd"
+	// A start is noted as the data, the identity and the setting debug.
+	presentStart = "present/present/false"
+)
+
+// snapshotOf returns a file with a checksum and the key of a token. Its head is that of an etcd without a compaction.
+func snapshotOf(data, token string) string {
+	key := sha256.Sum256([]byte(token))
+	content := fmt.Sprintf("%s\ndata %s\n/bootstrap/%x\n", make([]byte, 64), data, key[:6])
+	sum := sha256.Sum256([]byte(content))
+	return content + string(sum[:])
+}
+
+// newDataHost returns a running server with the data "present" and a snapshot.
+func newDataHost(t *testing.T, snapshot string) *fakeHost {
+	t.Helper()
+	h := newFakeHost(t, "server")
+	h.write(snapshotFile, snapshot)
+	h.write("/data/server/token", "K10abc::server:"+oldToken+"\n")
+	h.write("/data/server/tls/identity", "present\n")
+	h.write("/bin/rke2-killall.sh", "#!/bin/sh\nrm -rf \"${ROOT:?}/proc/9\"\n")
+	h.run(`chmod +x bin/rke2-killall.sh; printf '\ndata present\n' >>"$DB/etcd/member/snap/db"; touch served; start`)
+	return h
+}
+
+func (h *fakeHost) restore() hostchange.Change {
+	c := h.change(hostchange.Rotation{})
+	c.Snapshot = h.root + snapshotFile
+	return c
+}
+
+// failingUpgrade changes the data, and fails.
+func (h *fakeHost) failingUpgrade() hostchange.Change {
+	c := h.change(hostchange.Rotation{})
+	c.RestoresOnFailure = true
+	c.Settings = []hostchange.Setting{{Key: "debug", Plain: true, Old: []string{"false"}, New: []string{"true"}}}
+	return c
+}
+
+func TestRestoreReplacesTheData(t *testing.T) {
+	t.Parallel()
+	h := newDataHost(t, snapshotOf("earlier", oldToken))
+	h.run("mkdir data/server/db/etcd-old-1")
+	h.prepare("a", h.restore(), Succeeded)
+	h.want("cat served; test -e active", presentStart)
+	h.doSwitch(Succeeded)
+	h.want("xargs <served; test -e active", presentStart+" earlier/earlier/false")
+	h.want("cat commands", "server --cluster-reset --server= --etcd-s3=false --cluster-reset-restore-path="+snapshotFile)
+	h.want(dataFiles, onlyEtcd+" data/server/db/etcd-old-1")
+}
+
+func TestRestoreIsBlockedBeforeAnyChange(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ events, token, want string }{
+		"a damaged file":     {events: "sed -i s/earlier/earliest/ ." + snapshotFile, want: "is damaged"},
+		"no file":            {events: "rm ." + snapshotFile, want: "is missing"},
+		"a rotated token":    {events: "echo " + newToken + " >data/server/token", want: "does not open the snapshot"},
+		"a wrong token":      {events: ":", token: newToken, want: "does not open the snapshot"},
+		"no way to end etcd": {events: "rm bin/rke2-killall.sh", want: "can't stop etcd"},
+		"a link":             {events: "mv data/server/db/etcd disk; ln -s $ROOT/disk data/server/db/etcd", want: "a mount point or a link"},
+		"a full disk":        {events: `echo 'df() { printf "\n- - - 200000\n"; }' >>host.sh`, want: "less than 256 MiB"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newDataHost(t, snapshotOf("earlier", oldToken))
+			h.run(c.events)
+			change := h.restore()
+			change.Rotation.Token = c.token
+			h.prepare("a", change, Blocked, c.want)
+			h.want("test -e active; test ! -e commands; "+dataFiles, onlyEtcd)
+		})
+	}
+}
+
+func TestSwitchChecksTheSnapshotAgain(t *testing.T) {
+	t.Parallel()
+	h := newDataHost(t, snapshotOf("earlier", oldToken))
+	h.prepare("a", h.restore(), Succeeded)
+	h.run("truncate -s -1 ." + snapshotFile)
+	h.doSwitch(Canceled, "is damaged")
+	h.want("cat served; test -e active", presentStart)
+}
+
+func TestFailedRestoreGoesBackToThePresentData(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ data, events, cause, starts string }{
+		"unhealthy":      {"bad", ":", "RKE2 was not healthy within 8 seconds", "bad/bad/false " + presentStart},
+		"a failed reset": {"earlier", "touch reset-fails", "RKE2 has failed to restore the snapshot. Log of RKE2:", presentStart},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newDataHost(t, snapshotOf(c.data, oldToken))
+			h.prepare("a", h.restore(), Succeeded)
+			h.run(": >served; " + c.events)
+			h.doSwitch(Reverted, "gone back to its data from before the restore, and RKE2 is healthy again", c.cause)
+			h.want("xargs <served; test -e active", c.starts)
+			h.want(dataFiles, onlyEtcd)
+		})
+	}
+}
+
+func TestRollbackNamesTheLostWrites(t *testing.T) {
+	t.Parallel()
+	h := newDataHost(t, snapshotOf("saved", oldToken))
+	h.prepare("a", h.failingUpgrade(), Succeeded)
+	h.doSwitch(Reverted, "the previous release and the snapshot from before the change, and RKE2 is healthy again",
+		"All writes since 2023-11-14T22:13:20Z are lost. Restart rke2-agent on each worker",
+		"The data of the failed release are in /data/server/db/drover-kept-a.")
+	h.want("xargs <served; test -e active", presentStart+" present/present/true saved/saved/false")
+	h.want("grep -ac migrated data/server/db/drover-kept-a/etcd/member/snap/db", "1")
+	h.want(dataFiles, "data/server/db/drover-kept-a\n"+onlyEtcd)
+
+	h.prepare("b", h.change(hostchange.Rotation{Certificates: true}), Succeeded)
+	h.doSwitch(Succeeded)
+	h.want(dataFiles, onlyEtcd)
+}
+
+func TestRollbackNeedsConsentAndAWholeSnapshot(t *testing.T) {
+	t.Parallel()
+	h := newDataHost(t, snapshotOf("saved", oldToken)+"damage")
+	c := h.failingUpgrade()
+	h.prepare("a", c, Succeeded)
+	h.doSwitch(Canceled, "is damaged")
+	h.want("cat served", presentStart)
+	h.want(dataFiles, onlyEtcd)
+
+	c.RestoresOnFailure = false
+	h.prepare("b", c, Succeeded)
+	h.doSwitch(Failed, "The host keeps the new state")
+	h.want("grep -c cluster-reset commands || true", "0")
+}
+
+// After each power loss, the host starts RKE2 before the task continues. RKE2 must be held, or have data that fit.
+func TestPowerLossAtEachStepLeavesWholeData(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		data   string
+		change func(*fakeHost) hostchange.Change
+		result State
+		// starts are those that may happen. The last one is the end.
+		starts []string
+	}{
+		{"earlier", (*fakeHost).restore, Succeeded, []string{presentStart, "earlier/earlier/false"}},
+		{"bad", (*fakeHost).restore, Reverted, []string{"bad/bad/false", presentStart}},
+		{"saved", (*fakeHost).failingUpgrade, Reverted, []string{presentStart, "present/present/true", "migrated/present/true", "saved/saved/false"}},
+	} {
+		t.Run(c.data, func(t *testing.T) {
+			t.Parallel()
+			g, h := NewWithT(t), newDataHost(t, snapshotOf(c.data, oldToken))
+			h.prepare("a", c.change(h), Succeeded)
+			h.write("/unsteady", "")
+			h.doSwitch(c.result)
+			h.want("test -e active; test ! -e etc/systemd/system/*/drover-data.conf; tail -n 1 served", c.starts[len(c.starts)-1])
+			g.Expect(strings.Fields(h.run("sort -u served unsteady"))).To(HaveEach(BeElementOf(c.starts)))
+			g.Expect(len(h.run(`cat "$BOOT_ID"`))).To(BeNumerically(">", 10), "each boot adds a letter")
+		})
+	}
+}

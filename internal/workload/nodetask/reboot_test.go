@@ -1,0 +1,57 @@
+package nodetask
+
+import (
+	"testing"
+	"time"
+
+	"github.com/drover-project/drover/internal/render/hostchange"
+)
+
+// reboot returns a request of an age. The host has been up for 100 seconds.
+func (h *fakeHost) reboot(request string, age time.Duration) hostchange.Change {
+	c := h.change(hostchange.Rotation{})
+	c.Reboot = hostchange.Reboot{Request: request, Age: age}
+	return c
+}
+
+func TestHostRebootsOncePerRequest(t *testing.T) {
+	t.Parallel()
+	for _, service := range []string{"server", "agent"} {
+		h := newFakeHost(t, service)
+		h.prepare("a", h.reboot("first", time.Minute), Succeeded)
+		// Without a boot in between, the note decides, and not the age.
+		h.prepare("b", h.reboot("first", time.Hour), Succeeded)
+		h.doSwitch(Succeeded)
+		h.want(`cat commands "$BOOT_ID"`, "reboot\nbb")
+
+		h.prepare("c", h.reboot("first", time.Second), Needless)
+		h.prepare("d", h.reboot("second", time.Second), Succeeded)
+		h.doSwitch(Succeeded)
+		h.want(`cat "$BOOT_ID"`, "bbb")
+	}
+}
+
+func TestHostThatHasBootedDoesNotReboot(t *testing.T) {
+	t.Parallel()
+	h := newFakeHost(t, "agent")
+	h.prepare("a", h.reboot("first", 101*time.Second), Needless, "has booted since the request")
+	h.prepare("b", h.reboot("second", 100*time.Second), Succeeded)
+	h.run("boot")
+	h.doSwitch(Succeeded)
+	h.want("test ! -e commands", "")
+}
+
+func TestRebootFails(t *testing.T) {
+	t.Parallel()
+	for events, want := range map[string]string{
+		"touch inhibited":             "failed to reboot: Operation inhibited",
+		"touch ignores-reboot":        "the host has not rebooted",
+		`cp "$BOOT_ID" reported-boot`: "the kubelet has not reported since the reboot",
+	} {
+		h := newFakeHost(t, "agent")
+		h.prepare("a", h.reboot("first", time.Second), Succeeded)
+		h.run(events)
+		h.doSwitch(Failed, want)
+		h.want("cat commands", "reboot")
+	}
+}
