@@ -154,6 +154,7 @@ func TestEachCheck(t *testing.T) {
 		{Snapshot, Warning, "no snapshot is known", func(u *upgrade) { u.Backup.TakenAt = nil }},
 		{Snapshot, Passed, "snapshotBefore", func(u *upgrade) { u.Backup.TakenAt, u.Observation.RolloutSnapshot = nil, &model.RolloutSnapshot{} }},
 		{Snapshot, Warning, "no bucket", func(u *upgrade) { u.Backup = Backup{} }},
+		{Snapshot, Warning, "die with the disk", func(u *upgrade) { u.Backup.HasBucket, u.Backup.OnHost = false, true }},
 		{Snapshot, Unknown, "denied", func(u *upgrade) { u.Backup.Incomplete = "denied" }},
 
 		{Certificates, Passed, "2026-10-27", func(*upgrade) {}},
@@ -198,6 +199,14 @@ func TestEachCheck(t *testing.T) {
 			g.Expect(fmt.Sprint(u.Observation.Machines, u.Observation.Etcd)).To(Equal(before), "the checks share the facts")
 		})
 	}
+}
+
+func TestSnapshotsOnTheHostMustBeRecentToo(t *testing.T) {
+	g, u := NewWithT(t), ready()
+	u.Backup.HasBucket, u.Backup.OnHost = false, true
+	g.Expect(u.judge().check(Snapshot).Findings).To(HaveLen(1))
+	u.Backup.TakenAt = nil
+	g.Expect(u.judge().check(Snapshot).Findings).To(ContainElement(HaveField("Message", ContainSubstring("no snapshot is known on the host"))))
 }
 
 func TestTheWorstResultCounts(t *testing.T) {
