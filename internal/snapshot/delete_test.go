@@ -96,7 +96,7 @@ func TestFileThatSurvivesItsDeletionIsReported(t *testing.T) {
 	f.s3.KeepObjects()
 	f.delete(s)
 	f.awaitGone(s)
-	f.awaitKeptEvent("still contains the file")
+	f.awaitKeptEvent("still exists")
 }
 
 func TestFileStaysForASecondSnapshot(t *testing.T) {

@@ -77,7 +77,8 @@ func TestRecencyIsReported(t *testing.T) {
 	expect(metav1.ConditionUnknown, controlplanev1.ListingFailedReason, fresh, 0)
 	f.Expect(f.recency().Message).To(ContainSubstring("failed to list"))
 
-	f.patch(f.cp, func() { f.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = nil })
+	// A single server would keep snapshots on its host.
+	f.patch(f.cp, func() { f.cp.Spec.ServerConfig.Etcd.BackupConfig.S3, f.cp.Spec.Replicas = nil, ptr.To[int32](3) })
 	f.Eventually(f.recency).Should(BeZero())
 	f.Expect(f.current().Status.NewestSnapshot).To(BeNil())
 	f.Expect(f.series()).To(BeEmpty())

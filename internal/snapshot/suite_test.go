@@ -28,6 +28,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload/connect"
@@ -54,7 +55,7 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 	api = admin
 	r := &Reconciler{
 		Lifecycle: operation.Lifecycle{Client: mgr.GetClient(), Live: surroundings{mgr.GetAPIReader()}},
-		Storage:   storage.Storage{Reader: mgr.GetAPIReader()}, Members: surroundings{}, RetryAfter: time.Second,
+		Storage:   storage.Storage{Reader: mgr.GetAPIReader(), OpenDisk: openDisk}, Members: surroundings{}, RetryAfter: time.Second,
 	}
 	r.source = func(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (source, error) {
 		from, err := r.member(ctx, cp)
@@ -103,6 +104,13 @@ func (surroundings) Voters(ctx context.Context, s *scope.Scope) (connect.Survivo
 	return connect.Survivors{}, fmt.Errorf("no connection")
 }
 
+func openDisk(_ context.Context, cp *controlplanev1.RKE2ControlPlane) (*disk.Disk, error) {
+	if h := fixtureOf(cp.Namespace).host.Load(); h != nil {
+		return &disk.Disk{Machine: "m0", Node: "n0", Supervisor: h}, nil
+	}
+	return nil, fmt.Errorf("no connection")
+}
+
 // fixture is a namespace with a bucket, and the manifests of Cluster prod.
 type fixture struct {
 	Gomega
@@ -117,6 +125,7 @@ type fixture struct {
 	token, credentials *corev1.Secret
 
 	voters           atomic.Pointer[func(context.Context) (connect.Survivors, error)]
+	host             atomic.Pointer[host]
 	damage, sawPause atomic.Bool
 	// beforeWrites is called once, when a controller has read the bucket and checks for a pause.
 	beforeWrites atomic.Pointer[func()]

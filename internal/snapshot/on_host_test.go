@@ -1,0 +1,70 @@
+package snapshot
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/workload/supervisor"
+)
+
+// host imitates the supervisor of a single server.
+type host struct {
+	mu    sync.Mutex
+	files []supervisor.Snapshot
+}
+
+func (h *host) Snapshots(context.Context) ([]supervisor.Snapshot, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.files), nil
+}
+
+func (h *host) SaveSnapshot(_ context.Context, base string) (string, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	name := fmt.Sprintf("%s-n0-%d", base, time.Now().Unix())
+	h.files = append(h.files, supervisor.Snapshot{Name: name, Path: "/snapshots/" + name, Size: 4, Created: time.Now()})
+	return name, nil
+}
+
+func (h *host) DeleteSnapshot(_ context.Context, name string) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.files = slices.DeleteFunc(h.files, func(s supervisor.Snapshot) bool { return s.Name == name })
+	return nil
+}
+
+func TestSnapshotsOfASingleServerWithoutABucket(t *testing.T) {
+	t.Parallel()
+	f, h := manifests(t), &host{}
+	f.host.Store(h)
+	f.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = nil
+	scheduled, _ := h.SaveSnapshot(t.Context(), "etcd-snapshot")
+	f.create(f.token, f.cluster, f.cp)
+	f.adopt()
+	f.initialized(time.Hour)
+	f.list()
+	f.Eventually(f.files).Should(ConsistOf(scheduled))
+	f.Eventually(f.current).Should(HaveField("Status.NewestSnapshot", And(Not(BeNil()), HaveField("OnHost", true))))
+
+	s := f.snapshot("before-cleanup", "")
+	f.create(s)
+	f.await(s, controlplanev1.SnapshotAvailableReason)
+	f.Expect(s.Status).To(And(HaveField("OnHost", true), HaveField("File", HavePrefix("before-cleanup-"+string(s.UID[:8])+"-n0-"))))
+	f.listed()
+	f.Expect(h.Snapshots(t.Context())).To(ConsistOf(HaveField("Name", scheduled), HaveField("Name", s.Status.File)))
+	f.Expect(f.snapshots()).To(HaveLen(2), "the list has made a second object for the file")
+
+	f.delete(s)
+	f.Eventually(func() error { return api.Get(t.Context(), client.ObjectKeyFromObject(s), s) }).Should(MatchError(apierrors.IsNotFound, "gone"))
+	f.Expect(h.Snapshots(t.Context())).To(ConsistOf(HaveField("Name", scheduled)))
+}
