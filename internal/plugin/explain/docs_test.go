@@ -112,11 +112,12 @@ func TestPagesQuoteMessages(t *testing.T) {
 	}
 }
 
-// goSource returns the Go code of a folder without tests.
+// goSource returns the Go code of a folder without tests, and the scripts whose messages a host reports.
 func goSource(t *testing.T, folder string) string {
 	var out strings.Builder
 	err := filepath.WalkDir(folder, func(path string, _ os.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+		isCode := strings.HasSuffix(path, ".go") || strings.HasSuffix(filepath.Dir(path), "nodetask/sh")
+		if err != nil || !isCode || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
 		content, err := os.ReadFile(path)
