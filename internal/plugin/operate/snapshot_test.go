@@ -96,8 +96,11 @@ func TestNothingIsCreatedInVain(t *testing.T) {
 		"has no RKE2ControlPlane": func(w *world) { w.cluster.Spec.ControlPlaneRef.Kind = "Other"; w.update(w.cluster) },
 		"remove spec.paused":      func(w *world) { w.cluster.Spec.Paused = ptr.To(true); w.update(w.cluster) },
 		"remove the annotation":   func(w *world) { w.cp.Annotations = map[string]string{clusterv1.PausedAnnotation: ""}; w.update(w.cp) },
-		"has no bucket":           func(w *world) { w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = nil; w.update(w.cp) },
-		"is being deleted":        func(w *world) { w.cp.Finalizers = []string{"example.com/f"}; w.update(w.cp); w.delete(w.cp) },
+		"has no bucket": func(w *world) {
+			w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3, w.cp.Spec.Replicas = nil, ptr.To[int32](3)
+			w.update(w.cp)
+		},
+		"is being deleted": func(w *world) { w.cp.Finalizers = []string{"example.com/f"}; w.update(w.cp); w.delete(w.cp) },
 		"has an external datastore": func(w *world) {
 			w.cp.Spec.ServerConfig.ExternalDatastoreSecret = &corev1.ObjectReference{Name: "db"}
 			w.update(w.cp)
