@@ -105,11 +105,7 @@ func TestProblems(t *testing.T) {
 // Bad data are a condition, and delete nothing.
 func TestUnusableData(t *testing.T) {
 	t.Parallel()
-	var s3 *controlplanev1.EtcdS3
-	w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
-		w.setToken("another")
-		s3 = cp.Spec.ServerConfig.Etcd.BackupConfig.S3
-	})
+	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) { w.setToken("another") })
 	w.Expect(w.bucket.Put(t.Context(), "junk", bytes.NewReader(make([]byte, 8224)), 8224, nil)).To(Succeed())
 	w.request("junk", "junk", dryRun)
 	w.Expect(conditions.GetReason(w.await("junk", isPending, "not verified"), controlplanev1.SnapshotVerifiedCondition)).To(Equal(controlplanev1.SnapshotDamagedReason))
@@ -118,18 +114,30 @@ func TestUnusableData(t *testing.T) {
 	w.request("back", nightly, confirmation)
 	r := w.await("back", isPending, "create Secret "+kept+" with that token in the key value")
 	w.Expect(conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)).NotTo(ContainSubstring(token))
-	setSpec(`{"serverConfig":{"etcd":{"backupConfig":{"s3":null}}}}`)(w)
-	w.await("back", isPending, "set spec.serverConfig.etcd.backupConfig.s3")
 	w.untouched()
 
 	w.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: kept}, StringData: map[string]string{"value": token + "\n"}})
+	w.awaitServer("back")
+	w.Expect(w.token()).To(Equal(token))
+}
+
+// Without a server, no host can have the snapshot.
+func TestClusterWithoutAServerWaitsForItsBucket(t *testing.T) {
+	t.Parallel()
+	var s3 *controlplanev1.EtcdS3
+	w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
+		w.isNew = true
+		s3, cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = cp.Spec.ServerConfig.Etcd.BackupConfig.S3, nil
+	})
+	w.request("back", nightly, confirmation)
+	w.await("back", isPending, "set spec.serverConfig.etcd.backupConfig.s3")
+	w.Expect(w.machines()).To(BeEmpty())
 	w.Eventually(func() error {
 		cp := w.controlPlane()
 		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = s3
 		return api.Update(t.Context(), cp)
 	}).Should(Succeed())
 	w.awaitServer("back")
-	w.Expect(w.token()).To(Equal(token))
 }
 
 func TestTopologyGetsTheVersionOfTheData(t *testing.T) {

@@ -75,7 +75,7 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 			return nil, etcd.ErrNoRoute
 		},
 	}}}
-	buckets, recorder := storage.Storage{Reader: live}, eventseries.Recorder(mgr.GetEventRecorder("test"), mgr.GetScheme())
+	buckets, recorder := storage.Storage{Reader: live, OpenDisk: openDisk}, eventseries.Recorder(mgr.GetEventRecorder("test"), mgr.GetScheme())
 	seen := observer{options: observe.Options{
 		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true, DryRuns: cached, DryRunRestore: act.NewDryRun(cached, live, bootstrapdata.Settings{}).Restore,
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
