@@ -133,6 +133,12 @@ func TestWorkersRebootAfterServers(t *testing.T) {
 	run(t, cases)
 }
 
+func TestPausedWorkerNamesItsRemedy(t *testing.T) {
+	run(t, []tcase{
+		{name: "paused", given: healthy(3, workerRebootsDue, workerRestarts(model.CauseHold)), rule: plan.RebootWorkersAfterServers, blames: "w-3"},
+	})
+}
+
 func TestRenewalOfWorkers(t *testing.T) {
 	const waits = plan.RebootWorkersAfterServers
 	due, begin := workerRenewalsDue, model.PrepareWorker{Machine: "w-2"}

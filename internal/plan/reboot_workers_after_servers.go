@@ -77,8 +77,8 @@ func (v *view) workerWait(worker model.WorkerWait) model.Wait {
 		w.Blockers[0].Unblock = "wait until the Node is Ready and not cordoned, or " + leaveOut
 		return w.Because(worker.Cause, model.RemedyRepairWorker)
 	case model.CauseHold:
-		w.Blockers[0].Unblock = "end the pause, or " + leaveOut
-		return forOperator(w, worker.Cause, model.RemedyResume)
+		w.Blockers[0].Unblock = unpause + ", end the pause of its MachineDeployment, or " + leaveOut
+		return forOperator(w.Because(worker.Cause, model.RemedyResume), worker.Cause)
 	default:
 		w.Blockers[0].Unblock = "repair the worker, delete its Machine, or " + leaveOut
 		return forOperator(w, worker.Cause, model.RemedyRepairWorker)
