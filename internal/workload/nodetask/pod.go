@@ -63,7 +63,8 @@ func (t Task) command(p platform) []string {
 	line := "exec " + enter + shell + " </dev/null"
 	switch {
 	case t.Verb == transfer:
-		line = "exec " + enter + "sleep " + strconv.Itoa(int(transferLife.Seconds()))
+		// An exec joins the mount namespace of the first process, so the shell must not become the sleep.
+		line = enter + "sleep " + strconv.Itoa(int(transferLife.Seconds())) + "; :"
 	case t.isInline():
 		line = `echo "$ARCHIVE" | ` + enter + "/usr/bin/base64 -d | " + enter + shell
 	case t.needsInput():

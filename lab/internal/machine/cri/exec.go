@@ -58,7 +58,12 @@ func (c *container) exec(ctx context.Context, argv []string, stdin io.Reader, st
 	runtime.LockOSThread() // see launch.start
 	defer runtime.UnlockOSThread()
 	what := c.launch(argv)
-	what.Join, what.namespace = what.ownMounts(), process.mounts
+	// Like runc, an exec joins the namespace in which the first process is now.
+	if what.namespace, err = openMounts(process.pid); err != nil {
+		return status.Errorf(codes.FailedPrecondition, "exec in container %s: %v", c.config.GetMetadata().GetName(), err)
+	}
+	defer func() { _ = what.namespace.Close() }()
+	what.Join = what.ownMounts()
 	var input io.WriteCloser
 	cmd, err := what.start(ctx, func(cmd *exec.Cmd) {
 		cmd.Stdout, cmd.Stderr = stdout, stderr

@@ -30,9 +30,8 @@ type process struct {
 	exitCode int32
 	finished int64
 
-	mu     sync.Mutex
-	alive  bool     // otherwise, pid may belong to another process
-	mounts *os.File // the process's mount namespace, to join it
+	mu    sync.Mutex
+	alive bool // otherwise, pid may belong to another process
 }
 
 // startProcess starts the command, and writes the output to the log. After a failure, the process has ended with
@@ -69,8 +68,6 @@ func (p *process) run(what launch, logs *logFile, started chan struct{}) error {
 		return err
 	}
 	p.pid, p.alive = cmd.Process.Pid, true
-	// The call fails if the process has already ended.
-	p.mounts, _ = openMounts(p.pid)
 	close(started)
 	p.wait(cmd)
 	stdout.flush()
@@ -90,7 +87,6 @@ func (p *process) wait(cmd *exec.Cmd) {
 	p.signal(syscall.SIGKILL)
 	p.mu.Lock()
 	p.alive = false
-	_ = p.mounts.Close()
 	p.mu.Unlock()
 	p.exitCode = exitCode(cmd.Wait())
 	p.finished = now()
