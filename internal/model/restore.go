@@ -69,9 +69,6 @@ type Restore struct {
 // TrialWarning is the warning about a newer snapshot that another Cluster has written.
 const TrialWarning = "The newer snapshot has the prefix of another Cluster. Restore that file only if that Cluster has replaced the original, and was no trial beside it"
 
-// SnapshotsOnHostWarning is the warning about the backups of a single server without a bucket.
-const SnapshotsOnHostWarning = "The snapshots are only on the host of the server, and are lost with its disk (" + Manual + "operate/without-bucket.md)"
-
 // DescribeNewerSnapshot returns how NewerSnapshot relates to the data.
 func (r Restore) DescribeNewerSnapshot() string {
 	if r.NewestMember {

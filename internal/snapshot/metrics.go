@@ -26,7 +26,7 @@ func gauge(name, help string) *prometheus.GaugeVec {
 }
 
 func show(cp client.ObjectKey, found recency) {
-	if found.newest == nil {
+	if found.newest == nil || found.newest.OnHost {
 		newestGauge.DeleteLabelValues(cp.Namespace, cp.Name)
 	} else {
 		newestGauge.WithLabelValues(cp.Namespace, cp.Name).Set(float64(found.newest.TakenAt.Unix()))

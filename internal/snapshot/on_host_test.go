@@ -48,18 +48,21 @@ func TestSnapshotsOfASingleServerWithoutABucket(t *testing.T) {
 	f, h := manifests(t), &host{}
 	f.host.Store(h)
 	f.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = nil
+	// Without a bucket, the names of scheduled snapshots lack the prefix.
+	f.cp.Annotations = map[string]string{: "id-0131f2c84-"}
 	scheduled, _ := h.SaveSnapshot(t.Context(), "etcd-snapshot")
 	f.create(f.token, f.cluster, f.cp)
 	f.adopt()
-	f.initialized(time.Hour)
+	f.initialized(48 * time.Hour)
 	f.list()
 	f.Eventually(f.files).Should(ConsistOf(scheduled))
 	f.Eventually(f.current).Should(HaveField("Status.NewestSnapshot", And(Not(BeNil()), HaveField("OnHost", true))))
+	f.Expect(f.current().Status.Conditions).NotTo(ContainElement(HaveField("Type", controlplanev1.SnapshotRecentCondition)))
 
 	s := f.snapshot("before-cleanup", "")
 	f.create(s)
 	f.await(s, controlplanev1.SnapshotAvailableReason)
-	f.Expect(s.Status).To(And(HaveField("OnHost", true), HaveField("File", HavePrefix("before-cleanup-"+string(s.UID[:8])+"-n0-"))))
+	f.Expect(s.Status).To(And(HaveField("OnHost", true), HaveField("File", ContainSubstring("before-cleanup-"+string(s.UID[:8])+"-n0-"))))
 	f.listed()
 	f.Expect(h.Snapshots(t.Context())).To(ConsistOf(HaveField("Name", scheduled), HaveField("Name", s.Status.File)))
 	f.Expect(f.snapshots()).To(HaveLen(2), "the list has made a second object for the file")

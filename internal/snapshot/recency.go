@@ -16,7 +16,6 @@ import (
 	"github.com/drover-project/drover/internal/input/filename"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/optimistic"
-	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 )
@@ -31,9 +30,11 @@ type recency struct {
 	condition metav1.Condition
 }
 
+// with adds the condition. Who has set up no bucket has not asked for backups, and gets no alarm about them.
 func (r recency) with(cp *controlplanev1.RKE2ControlPlane, status metav1.ConditionStatus, reason, message string) recency {
 	config := cp.Spec.ServerConfig
-	if !ptr.Deref(config.Etcd.BackupConfig.DisableAutomaticSnapshots, false) && config.ExternalDatastoreSecret == nil {
+	isScheduled := !ptr.Deref(config.Etcd.BackupConfig.DisableAutomaticSnapshots, false) && config.ExternalDatastoreSecret == nil
+	if isScheduled && !desired.KeepsSnapshotsOnHost(cp) {
 		r.condition = metav1.Condition{Type: recent, Status: status, Reason: reason, Message: operation.Shorten(message)}
 	}
 	return r
@@ -64,23 +65,18 @@ func judge(cp *controlplanev1.RKE2ControlPlane, own []bucket.Object, now time.Ti
 		return out.with(cp, metav1.ConditionFalse, controlplanev1.InvalidScheduleReason,
 			fmt.Sprintf("RKE2 takes no snapshots, because spec.serverConfig.etcd.backupConfig.scheduleCron is not valid: %v", err))
 	}
-	found, place, errorsToSearch := "The bucket contains no snapshot of this cluster", "in the bucket", "S3 errors"
-	note := ""
-	if desired.KeepsSnapshotsOnHost(cp) {
-		found, place, errorsToSearch = "The host has no snapshot", "on the host", "errors about snapshots"
-		note = model.SnapshotsOnHostWarning
-	}
+	found := "The bucket contains no snapshot of this cluster"
 	if out.newest != nil {
 		if next, err := deadline(schedule, out.newest.TakenAt.Time); err == nil && now.Before(next) {
-			return out.with(cp, metav1.ConditionTrue, controlplanev1.SnapshotRecentReason, note)
+			return out.with(cp, metav1.ConditionTrue, controlplanev1.SnapshotRecentReason, "")
 		}
-		found = "The newest snapshot " + place + " is from " + out.newest.TakenAt.Format(time.RFC3339)
+		found = "The newest snapshot in the bucket is from " + out.newest.TakenAt.Format(time.RFC3339)
 	}
 	if now.Before(first) {
 		return out.with(cp, metav1.ConditionTrue, controlplanev1.SnapshotNotDueReason, found+", and the first scheduled snapshot is not due yet")
 	}
 	return out.with(cp, metav1.ConditionFalse, controlplanev1.SnapshotOverdueReason,
-		found+", although a scheduled snapshot was due. Search the log of rke2-server on a server for "+errorsToSearch)
+		found+", although a scheduled snapshot was due. Search the log of rke2-server on a server for S3 errors")
 }
 
 // publish updates the metrics, and the status if it changes. The controller of the control

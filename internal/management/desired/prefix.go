@@ -78,8 +78,11 @@ func HaveSamePrefix(a, b string) bool { return withPrefix.FindString(a) == withP
 
 // IsForeignFile reports whether the name of a file shows that another cluster wrote the
 // file, such as an earlier Cluster with the same name. A name that a user has chosen, as
-// with rke2 etcd-snapshot save, has no prefix and shows nothing.
+// with rke2 etcd-snapshot save, has no prefix and shows nothing. No other cluster writes to the disk of a server.
 func IsForeignFile(cp *controlplanev1.RKE2ControlPlane, file string) bool {
+	if KeepsSnapshotsOnHost(cp) {
+		return false
+	}
 	namedByUser := !withPrefix.MatchString(file) && !strings.HasPrefix(file, ScheduledSnapshotName(cp))
 	return !namedByUser && !HasOwnPrefix(cp, file)
 }

@@ -15,6 +15,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/nodetask"
@@ -73,7 +74,7 @@ func (o Opener) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (
 		_, err = session.Workload.Node(ctx, m.Status.NodeRef.Name)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("snapshots on the host need the API of the cluster: %w", err)
+		return nil, fmt.Errorf("snapshots on the host need the API of the cluster; without it, restore by hand (%soperate/without-bucket.md#restore-by-hand): %w", model.Manual, err)
 	}
 	client, err := o.Connector.Supervisor(ctx, s, m.Name)
 	return &Disk{Machine: m.Name, Node: m.Status.NodeRef.Name, Supervisor: client, Cluster: session.Workload}, err
