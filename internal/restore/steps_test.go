@@ -226,3 +226,21 @@ func TestCrashWithinTheStart(t *testing.T) {
 	f.Expect(f.Management.Delete(t.Context(), f.Scope().Operation.Request.Object)).To(Succeed())
 	f.Expect(f.Scope().Operation).To(BeNil())
 }
+
+// After a failure, the host has its present release, which a lower version in the spec would replace.
+func TestVersionFollowsARestoreOnTheHost(t *testing.T) {
+	const lower = "v1.30.0+rke2r1"
+	f := setUp(t)
+	object := &controlplanev1.RKE2Restore{}
+	f.Expect(f.Management.Get(t.Context(), client.ObjectKey{Namespace: clustertest.Namespace, Name: "back"}, object)).To(Succeed())
+	object.Spec.RestoreVersion = true
+	f.Expect(f.Management.Update(t.Context(), object)).To(Succeed())
+	s, w := f.Scope(), restore.Writer{Client: f.Management, Live: f.Management}
+	s.Operation.Record.HostPath = "/snapshots/copy"
+	s.Operation.Record.Version = lower
+	present := s.ControlPlane.Spec.Version
+	f.Expect(w.Start(t.Context(), s)).To(Succeed())
+	f.Expect(f.Scope().ControlPlane.Spec.Version).To(Equal(present))
+	f.Expect(w.SetVersion(t.Context(), f.Scope())).To(Succeed())
+	f.Expect(f.Scope().ControlPlane.Spec.Version).To(Equal(lower))
+}

@@ -25,9 +25,12 @@ type Writer struct {
 }
 
 // Start records that servers may be deleted. The restore has started only after the second
-// write, which also ends a superseded restore and sets the version.
+// write, which also ends a superseded restore and sets the version. On a host, the version waits for SetVersion.
 func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 	op, cp := s.Operation, ControlPlane(s)
+	if op.RestoresOnHost() {
+		cp = s.ControlPlane.DeepCopy()
+	}
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RestoreAnnotation, op.Name)
 	rec := *op.Record
 	rec.Phase = record.Started
@@ -50,6 +53,15 @@ func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 		return ErrChanged
 	}
 	return w.records().Patch(ctx, s, cp)
+}
+
+// SetVersion sets the version of the data when a host has restored them. After a failure, the host keeps its present data
+// and release, and a lower version in the spec would downgrade or replace the server.
+func (w Writer) SetVersion(ctx context.Context, s *scope.Scope) error {
+	if cp := ControlPlane(s); s.Operation.RestoresOnHost() && cp.Spec.Version != s.ControlPlane.Spec.Version {
+		return w.records().Patch(ctx, s, cp)
+	}
+	return nil
 }
 
 func (w Writer) records() progress.Writer { return progress.Writer{Client: w.Client} }

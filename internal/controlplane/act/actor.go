@@ -56,6 +56,9 @@ func New(o Options) *Actor {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
+	if o.Changer == nil && o.Connector != nil {
+		o.Changer = &restart.Changer{Client: o.Client, Live: o.Live, Clusters: o.Connector.Clusters}
+	}
 	if o.Workers == nil {
 		o.Workers = &rotation.Workers{Changer: o.Changer, Connector: o.Connector, Recorder: o.Recorder}
 	}
@@ -143,7 +146,7 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 	case model.DeletePreviousNodes:
 		return a.deletePreviousNodes(ctx, s, observed)
 	case model.CompleteRestore:
-		if err := a.resetRestoredNode(ctx, s, observed); err != nil {
+		if err := errors.Join(a.resetRestoredNode(ctx, s, observed), a.resetRestoredWorkers(ctx, s, observed)); err != nil {
 			return err
 		}
 		return a.completeRestore(ctx, s, act.Restore)

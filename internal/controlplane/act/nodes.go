@@ -58,6 +58,18 @@ func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, observed 
 	})
 }
 
+// resetRestoredWorkers removes the marks and tasks of workers that restarted when the snapshot was taken.
+func (a *Actor) resetRestoredWorkers(ctx context.Context, s *scope.Scope, observed model.Observation) error {
+	if !slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return m.Node.Value.Exists }) {
+		return nil
+	}
+	session, err := a.open(ctx, s)
+	if err != nil {
+		return err
+	}
+	return restart.ReleaseWorkers(ctx, a.Client, session.Workload, s)
+}
+
 // deleteNode deletes the Node of a removed server, unless the Node has changed since the observation. A kubelet that
 // takes the Node changes the Node.
 func (a *Actor) deleteNode(ctx context.Context, s *scope.Scope, observed model.Observation, act model.DeleteNode) error {

@@ -24,9 +24,14 @@ func (a *Actor) recordRestore(ctx context.Context, s *scope.Scope, name string, 
 		return refuse("restore %s is not ready", name)
 	}
 	var err error
-	if phase == record.Started {
+	switch phase {
+	case record.Started:
 		err = a.restores().Start(ctx, s)
-	} else {
+	case record.Completed:
+		err = a.restores().SetVersion(ctx, s)
+	default:
+	}
+	if err == nil && phase != record.Started {
 		err = progress.Writer{Client: a.Client}.End(ctx, s, op, phase, why)
 	}
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || errors.Is(err, restore.ErrChanged) {
