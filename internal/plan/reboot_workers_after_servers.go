@@ -57,9 +57,13 @@ func (v *view) workerWait(worker model.WorkerWait) model.Wait {
 		what = "the restart"
 		left = v.WorkerRestarts.Renewals.Left
 	}
+	state := "waits"
+	if worker.Cause == model.CauseWork {
+		state = "is in progress"
+	}
 	w := model.Wait{
 		Cause: worker.Cause, Recheck: shortly,
-		Message:  fmt.Sprintf("%s of the worker %s waits (workers left: %d): %s", what, worker.Machine, max(left, 1), worker.Message),
+		Message:  fmt.Sprintf("%s of the worker %s %s (workers left: %d): %s", what, worker.Machine, state, max(left, 1), worker.Message),
 		Blockers: []model.Blocker{{Kind: "Machine", Name: worker.Machine, Unblock: "wait until the worker is healthy again"}},
 	}
 	const leaveOut = "leave out the worker (" + model.Manual + "operate/reboot.md)"

@@ -68,13 +68,13 @@ func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.Wor
 		out.Current = c.rolloutWorker(s, all[i]).look(ctx).progress()
 		return out, nil
 	}
-	c.findNext(ctx, s, reboots, &out.Reboots)
-	c.findNext(ctx, s, renewals, &out.Renewals)
+	c.findNext(ctx, s, Reboot(s.ControlPlane), reboots, &out.Reboots)
+	c.findNext(ctx, s, desired.Restart{Certificates: true}, renewals, &out.Renewals)
 	return out, nil
 }
 
 // findNext completes a queue. Workers that seem to be fit come first.
-func (c *Changer) findNext(ctx context.Context, s *scope.Scope, due []*clusterv1.Machine, queue *model.WorkerQueue) {
+func (c *Changer) findNext(ctx context.Context, s *scope.Scope, restart desired.Restart, due []*clusterv1.Machine, queue *model.WorkerQueue) {
 	var likely, others []*clusterv1.Machine
 	for _, m := range due {
 		if w := c.rolloutWorker(s, m); conditions.IsTrue(m, clusterv1.MachineNodeReadyCondition) && w.frozen()+w.rival() == "" {
@@ -84,7 +84,9 @@ func (c *Changer) findNext(ctx context.Context, s *scope.Scope, due []*clusterv1
 		}
 	}
 	for _, m := range slices.Concat(likely, others)[:min(len(due), maxCandidates)] {
-		blocked, canBegin := c.rolloutWorker(s, m).look(ctx).obstacle()
+		w := c.rolloutWorker(s, m)
+		w.restart = restart
+		blocked, canBegin := w.look(ctx).obstacle()
 		if canBegin {
 			queue.Next = m.Name
 			queue.Blocked = model.WorkerWait{}

@@ -183,7 +183,8 @@ func (w *rolloutWorker) unfit() string {
 	if why := w.unready(); why != "" {
 		return why
 	}
-	if _, own := w.node.Annotations[controlplanev1.CordonedAnnotation]; w.node.Spec.Unschedulable && !own {
+	_, own := w.node.Annotations[controlplanev1.CordonedAnnotation]
+	if cordoned := w.node.Spec.Unschedulable && !own; cordoned && w.restart.Reboot != "" {
 		return "Node " + w.node.Name + " is cordoned, and another tool may be about to reboot the host"
 	}
 	return ""

@@ -193,7 +193,9 @@ func TestRenewalOfAWorkerKeepsItsPods(t *testing.T) {
 	w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) {
 		spec.Rollout.InPlace.Mode, spec.Rollout.Before.CertificatesExpiryDays = controlplanev1.InPlacePrefer, ptr.To[int32](30)
 	})
+	w.editNode(func(n *corev1.Node) { n.Spec.Unschedulable = true })
 	w.g.Expect(w.observe()).To(Equal(model.WorkerRestarts{Renewals: model.WorkerQueue{Left: 2, Next: "w0"}}))
+	w.editNode(func(n *corev1.Node) { n.Spec.Unschedulable = false })
 	w.switches(false)
 	w.g.Expect(w.getNode().Spec.Unschedulable || w.terminates(pod)).To(BeFalse())
 	w.g.Expect(w.begin("w1", false)).To(MatchError(restart.ErrWorkerChanged))
@@ -203,4 +205,20 @@ func TestRenewalOfAWorkerKeepsItsPods(t *testing.T) {
 		HaveKeyWithValue(controlplanev1.CertificatesRenewedAtAnnotation, w.now.UTC().Format(time.RFC3339)),
 		Not(HaveKey(controlplanev1.WorkerCertificatesExpiryAnnotation)), Not(HaveKey(controlplanev1.RebootedAfterAnnotation))))
 	w.g.Expect(w.observe().Renewals).To(Equal(model.WorkerQueue{Left: 1, Next: "w1"}))
+}
+
+func TestRestoredCordonIsRemovedUnlessTheWorkerRestarts(t *testing.T) {
+	w := newSite(t)
+	w.requestReboot()
+	w.switches(true)
+	cluster, err := w.changer.Clusters.Connect(t.Context(), w.Scope().ClusterKey())
+	w.g.Expect(err).NotTo(HaveOccurred())
+	w.g.Expect(restart.ReleaseWorkers(t.Context(), w.Management, cluster, w.Scope())).To(Succeed())
+	w.g.Expect(w.getNode().Spec.Unschedulable).To(BeTrue())
+
+	m := w.worker("w0")
+	delete(m.Annotations, controlplanev1.ChangeAnnotation)
+	w.g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
+	w.g.Expect(restart.ReleaseWorkers(t.Context(), w.Management, cluster, w.Scope())).To(Succeed())
+	w.g.Expect(w.getNode().Spec.Unschedulable).To(BeFalse())
 }

@@ -59,9 +59,18 @@ var ordinary = []model.WaitCause{
 	"", model.CauseWork, model.CauseJoin, model.CauseDrain, model.CauseHostDeletion, model.CauseWindow, model.CauseQueue, model.CauseTopology,
 }
 
+const unfitWorker = "a worker is not Ready, or is cordoned"
+
+func awaitsUnfitWorker(w model.Wait) bool {
+	return w.Rule == plan.RebootWorkersAfterServers && w.Cause == model.CauseUnhealthy
+}
+
 // NeedsYou returns the first line for a wait that needs an operator. blocker is an object, empty if none is known.
 func NeedsYou(w model.Wait, blocker string) string {
 	problem := cmp.Or(problems[w.Cause], "a step does not end")
+	if awaitsUnfitWorker(w) {
+		problem = unfitWorker
+	}
 	var candidates []string
 	if slices.Contains(namedByMessage, w.Cause) && w.Message != "" {
 		candidates = append(candidates, "Needs you: "+w.Message+".")
@@ -145,6 +154,8 @@ func (e Explanation) step() string {
 	switch {
 	case e.State == Settled, e.isOutage, e.awaitsLastingHealth(), e.Servers.Desired == 0:
 		return ""
+	case len(e.Waits) > 0 && awaitsUnfitWorker(e.Waits[0].Wait):
+		return unfitWorker
 	case e.obstacle != "" && e.cause() == model.CauseDrain:
 		return "a drain waits for " + e.obstacle
 	case e.cause() == model.CauseWork && switching >= 0:
@@ -171,7 +182,7 @@ func (e Explanation) problem() (model.Wait, string) {
 		if v.Rule != w.Rule {
 			blocker = ""
 		}
-		w = model.Wait{Cause: v.Cause, Message: v.Message}
+		w = model.Wait{Rule: v.Rule, Cause: v.Cause, Message: v.Message}
 	}
 	return w, blocker
 }
