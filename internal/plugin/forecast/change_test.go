@@ -186,3 +186,15 @@ func TestChangeRepairsAnUnhealthyServer(t *testing.T) {
 		t.Errorf("the plan ends with %+v and %+v", f.Totals, f.Waits)
 	}
 }
+
+func TestRebootWithWorkers(t *testing.T) {
+	s := fleet(3, 1, false)
+	for i := range s.Machines {
+		s.Machines[i].RebootDue = true
+	}
+	s.WorkerRestarts.Reboots = model.WorkerQueue{Left: 2, Next: "worker"}
+	f, err := Make(s)
+	if err != nil || f.Totals.Rebooted != 3 || f.Totals.WorkersRebooted != 2 {
+		t.Fatalf("got %+v, %v", f, err)
+	}
+}

@@ -174,6 +174,7 @@ func (f *forecaster) look() model.Observation {
 	s.Health = model.Health{}
 	s.ControlPlane.HealthPolicy = model.HealthPolicy{}
 	s.PreviousNodes = nil
+	s.WorkerRestarts = model.WorkerRestarts{} // the totals have the workers
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot

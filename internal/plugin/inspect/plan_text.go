@@ -200,7 +200,7 @@ func (o Outlook) writeEnd(b *strings.Builder) {
 	if o.showsServers || t.ChangedInPlace > 0 {
 		inPlace = fmt.Sprintf("%d changed in place, ", t.ChangedInPlace)
 	}
-	if t.Rebooted+t.WorkersRebooted > 0 {
+	if t.Rebooted+t.WorkersRebooted > 0 && o.Hold == "" {
 		explain.WriteLine(b, "Reboots: %s, then %s.", explain.Plural(t.Rebooted, "server"), explain.Plural(t.WorkersRebooted, "worker"))
 	}
 	if t.RotationRestarts > 0 {
