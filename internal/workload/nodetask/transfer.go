@@ -31,12 +31,13 @@ const (
 )
 
 // storeScript has the arguments path, size and SHA-256. The file is on the disk of etcd, which also needs room for the restore.
-const storeScript = `exec 2>&1; export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin; umask 077
+// The standard error stays open, because containerd ends the input when an output ends.
+const storeScript = `{ export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin; umask 077
 need=$(($2 * 4 / 1048576 + 256))
 [ "$(df -Pk "${1%/*}" | awk 'NR == 2 { print int($4 / 1024) }')" -ge "$need" ] || { echo "the disk has less than $need MiB of free space"; exit; }
 head -c "$2" >"$1.part" && sync "$1.part" || { rm -f "$1.part"; exit 0; }
 [ "$(sha256sum <"$1.part")" = "$3  -" ] || { rm -f "$1.part"; echo 'the file has arrived damaged'; exit; }
-mv "$1.part" "$1" && sync "${1%/*}" && printf ` + receipt
+mv "$1.part" "$1" && sync "${1%/*}" && printf ` + receipt + `; } 2>&1`
 
 // Streams is the part of workload.Cluster that a transfer needs.
 type Streams interface {
