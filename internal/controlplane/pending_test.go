@@ -43,7 +43,7 @@ func TestPendingServersWithChangesInPlace(t *testing.T) {
 					Node: model.Known(model.Node{Exists: true, Ready: model.ConditionTrue}, observed.Now),
 				})
 			}
-			rollout := report.Make((&Reconciler{Clusters: neverProbed{}}).input(t.Context(), run{scope: w.Scope(), observation: observed})).Status.Rollout
+			rollout := report.Make((&Reconciler{Client: w.Management, Clusters: neverProbed{}}).input(t.Context(), run{scope: w.Scope(), observation: observed})).Status.Rollout
 			NewWithT(t).Expect(rollout).NotTo(BeNil())
 			NewWithT(t).Expect(rollout.Pending).To(And(HaveLen(c.replicas), HaveEach(HaveField("Obstacles", c.want))))
 		})
@@ -51,7 +51,8 @@ func TestPendingServersWithChangesInPlace(t *testing.T) {
 }
 
 func TestOnlyALastingFailureToFollowIsReported(t *testing.T) {
-	g, r, s := NewWithT(t), &Reconciler{Clusters: neverProbed{}}, clustertest.New(t, 0).Scope()
+	w := clustertest.New(t, 0)
+	g, r, s := NewWithT(t), &Reconciler{Client: w.Management, Clusters: neverProbed{}}, w.Scope()
 	failures := func(responds bool) []string {
 		observed := model.Observation{Etcd: model.Etcd{Members: model.Fact[[]model.Member]{Known: responds}}}
 		return r.input(t.Context(), run{scope: s, observation: observed, followErr: errors.New("forbidden")}).Failures

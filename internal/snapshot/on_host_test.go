@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/workload/supervisor"
 )
 
@@ -49,7 +50,7 @@ func TestSnapshotsOfASingleServerWithoutABucket(t *testing.T) {
 	f.host.Store(h)
 	f.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = nil
 	// Without a bucket, the names of scheduled snapshots lack the prefix.
-	f.cp.Annotations = map[string]string{: "id-0131f2c84-"}
+	f.cp.Annotations = map[string]string{desired.SnapshotPrefixAnnotation: "id-0131f2c84-"}
 	scheduled, _ := h.SaveSnapshot(t.Context(), "etcd-snapshot")
 	f.create(f.token, f.cluster, f.cp)
 	f.adopt()
