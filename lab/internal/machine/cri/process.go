@@ -3,7 +3,6 @@ package cri
 import (
 	"context"
 	"errors"
-	"os"
 	"os/exec"
 	"runtime"
 	"sync"
