@@ -34,6 +34,10 @@ func TestRolloutSnapshot(t *testing.T) {
 	g.Expect(change(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Rollout.SnapshotBefore = before })).To(BeNil(), "the same minor version")
 	g.Expect(change(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = clustertest.Version })).To(BeNil(), "nothing is outdated")
 	first := change(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = minor })
+	g.Expect(first.Available.Reason).To(ContainSubstring("would be deleted with the host"))
+	first = change(func(cp *controlplanev1.RKE2ControlPlane) {
+		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Bucket: "backups"}
+	})
 	g.Expect(first.Name).To(HavePrefix("c-before-v1.37.1-rke2r1-"))
 	g.Expect(first.Requested).To(BeFalse())
 	g.Expect(first.Available).To(And(HaveField("Known", true), HaveField("Value", false)))
@@ -59,6 +63,7 @@ func TestAnOldSnapshotCountsOnlyAfterTheFirstServer(t *testing.T) {
 	p := newTimedPlane(t)
 	p.edit(func(cp *controlplanev1.RKE2ControlPlane) {
 		cp.Spec.Version, cp.Spec.Rollout.SnapshotBefore = "v1.36.4+rke2r1", controlplanev1.SnapshotBeforeRollout
+		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Bucket: "backups"}
 	})
 	take := func(name string) {
 		s := &controlplanev1.RKE2Snapshot{ObjectMeta: metav1.ObjectMeta{
