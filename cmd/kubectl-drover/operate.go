@@ -42,10 +42,10 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 }
 
 func snapshotHelp() string {
-	return help(`Take a snapshot of etcd as a backup, and store it in the bucket of the control plane. A single server
-without a bucket keeps the file on its disk (docs/operate/without-bucket.md). The command creates an
-RKE2Snapshot, and prints the file, its size and its time. While the snapshot is pending, the command
-prints the cause.
+	return help(`Take a snapshot of etcd as a backup, and store it in the bucket of the control plane. A single
+server without a bucket keeps the file on its disk (docs/operate/without-bucket.md). The command
+creates an RKE2Snapshot, and prints the file, its size and its time. While the snapshot is pending,
+the command prints the cause.
 
 After Ctrl-C or a timeout, the RKE2Snapshot remains, and Drover keeps trying. If the API server is
 unreachable, the command keeps waiting for up to two minutes.`, exitCodes(map[int]string{

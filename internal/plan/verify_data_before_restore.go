@@ -25,8 +25,11 @@ var verifyDataBeforeRestore = Rule{
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
-		if r == nil || v.restoredServer() != nil || (r.OnHost && r.Started) {
+		if r == nil || v.restoredServer() != nil {
 			return pass()
+		}
+		if r.OnHost && r.Started {
+			return pass() // the host has checked its copy
 		}
 		correct, await := "correct what the message names, or delete the RKE2Restore", "wait until Drover has verified the data"
 		remedies := []model.WaitRemedy{model.RemedyCorrectBlocker}

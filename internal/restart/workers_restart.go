@@ -60,7 +60,8 @@ func (w *rolloutWorker) look(ctx context.Context) *rolloutWorker {
 	m := w.subject.Machine
 	if name := m.Labels[clusterv1.MachineDeploymentNameLabel]; name != "" {
 		md := &clusterv1.MachineDeployment{}
-		if w.readErr = client.IgnoreNotFound(w.Client.Get(ctx, client.ObjectKey{Namespace: m.Namespace, Name: name}, md)); w.readErr != nil {
+		w.readErr = client.IgnoreNotFound(w.Client.Get(ctx, client.ObjectKey{Namespace: m.Namespace, Name: name}, md))
+		if w.readErr != nil {
 			return w
 		}
 		if annotations.HasPaused(md) || ptr.Deref(md.Spec.Paused, false) {

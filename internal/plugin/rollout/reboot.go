@@ -143,7 +143,8 @@ func (c *cluster) rebootNotes(now time.Time) []string {
 		notes = append(notes, "the API is down until the only server is back, and so are the pods on that server")
 	}
 	isDue := func(m clusterv1.Machine) bool { return takesReboots(&m) && desired.IsRebootDue(c.plane, &m, now) }
-	if earlier := desired.RebootRequest(c.plane); c.plane.Spec.Rollout.RebootAfter.After(now) {
+	earlier := desired.RebootRequest(c.plane)
+	if c.plane.Spec.Rollout.RebootAfter.After(now) {
 		notes = append(notes, "this request replaces the one for "+earlier)
 	} else if slices.ContainsFunc(c.machines, isDue) {
 		notes = append(notes, "the reboots of "+earlier+" have not ended: hosts that are done would reboot again")
