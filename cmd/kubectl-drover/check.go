@@ -74,7 +74,7 @@ client, the finding stays until the next restart.
 
 Limits:
 - The plugin does not see the free space of disks, the certificates of Windows Nodes and of Nodes
-  without a Machine, and snapshots outside of the bucket.
+  without a Machine, and snapshots on the hosts of several servers.
 - Settings come from the current specs, and from what RKE2 has reported at its last start. Files
   that were edited since, and patches of a ClusterClass for the new version, are not seen.
 - A later patch release than this plugin knows counts as its minor version.

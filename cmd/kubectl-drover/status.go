@@ -47,8 +47,8 @@ A cluster with one of these warnings needs you in every state except "deleting":
 - The Cluster or the control plane has a label or an annotation that is mistyped, in the wrong
   place, or has an invalid value (docs/reference/annotations.md).
 
-A note does not need you. "no backup" means that Drover knows no snapshot. Another note says that the
-snapshots of a single server without a bucket die with its disk. The state is only about the
+A note does not need you. "no backup" means that Drover knows no snapshot. Another note says that
+the snapshots of a single server without a bucket die with its disk. The state is only about the
 servers, so a note points out workers that lag behind. With waves, another one points out each
 cluster without an order.
 

@@ -123,6 +123,7 @@ func (x *expansion) judgeWait(a actor, d worker.Decision) {
 	case now.step() == model.StepSwitch:
 		x.expect(RemediationResumes, a.seen.reboots || m.skip != updateSkip || (now != failed && !a.late))
 	case d.Blocker != worker.Progress:
-		x.expect(NoMarkLeft, !a.node.cordoned && m.skip != updateSkip)
+		protectsRotation := a.seen.reboots && m.claimed // a mark without a record stays until the rotation is done
+		x.expect(NoMarkLeft, !a.node.cordoned && (m.skip != updateSkip || protectsRotation))
 	}
 }
