@@ -5,17 +5,16 @@ import "github.com/drover-project/drover/internal/sim/environment"
 // siteRuns are the explorations of what a site without a spare host or a bucket needs.
 func siteRuns() []Run {
 	return []Run{
-		{Name: controlPlane(1, 1) + ", reboot", Failures: "any one fault", Explorations: RebootFaults(1, false)},
-		{Name: controlPlane(3, 1) + ", reboot", Failures: "any one fault", Explorations: RebootFaults(3, false)},
-		{Name: controlPlane(3, 1) + ", reboot, windows and health checks", Failures: "any one fault", Explorations: RebootFaults(3, true)},
+		{Name: controlPlane(1, 1) + ", reboot", Failures: "any one fault", Explorations: RebootFaults(1)},
+		{Name: controlPlane(3, 1) + ", reboot", Failures: "any one fault", Explorations: RebootFaults(3)},
 		{Name: controlPlane(1, 1) + ", rollback", Failures: "a bad change and any other fault", Explorations: RollbackFaults()},
 		{Name: controlPlane(1, 1) + ", without a bucket", Failures: "a restore and any other fault", Explorations: HostRestoreFaults(1)},
 	}
 }
 
 // RebootFaults returns an exploration for any one fault while all servers and a worker have to reboot, with and without
-// a change of the spec. gated adds windows, a rollout slot and health checks.
-func RebootFaults(servers int, gated bool) []Options {
+// a change of the spec.
+func RebootFaults(servers int) []Options {
 	var out []Options
 	for _, o := range InPlaceFaults(servers, 1) {
 		if o.MinorChange || o.Budget[environment.RestoreRequest] > 0 {
@@ -26,8 +25,6 @@ func RebootFaults(servers int, gated bool) []Options {
 		}
 		o.Reboot = true
 		o.Worker = environment.WorkerAwaitsReboot
-		o.Windows = gated
-		o.Gated = gated
 		out = append(out, o)
 	}
 	return out

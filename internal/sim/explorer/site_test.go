@@ -43,7 +43,7 @@ func TestRebootsAndRestoresOnHost(t *testing.T) {
 
 func TestSingleServerAndAnyFault(t *testing.T) {
 	need.Time(t)
-	for _, all := range [][]Options{RebootFaults(1, false), RollbackFaults(), HostRestoreFaults(1)} {
+	for _, all := range [][]Options{RebootFaults(1), RollbackFaults(), HostRestoreFaults(1)} {
 		for _, o := range all {
 			mustHoldInPlace(t, o)
 		}
