@@ -18,24 +18,25 @@ func (n *node) reboot(request string, age time.Duration) hostchange.Change {
 }
 
 func TestTheUnitRebootsOnce(t *testing.T) {
-	for _, role := range []render.Role{render.FirstServer, render.Worker} {
-		n := newNode(t, role, "/usr/local", nil)
-		n.prepare("old", n.reboot("yesterday", 24*time.Hour), nodetask.Needless)
-		n.prepare("one", n.reboot("now", 0), nodetask.Succeeded)
-		n.start(nodetask.Task{ID: "one", Verb: nodetask.Switch})
-		n.AwaitEnd()
-		n.Boot()
-		// The power fails while the unit waits for health.
-		n.Await("systemctl is-active drover-task || [ -e " + stateDir + "/tasks/one/switch.result ]")
-		n.PowerOff()
-		n.Boot()
-		n.do(nodetask.Read, "one", nodetask.Succeeded)
-		n.wantClean()
+	for name, role := range map[string]render.Role{"server": render.FirstServer, "worker": render.Worker} {
+		t.Run(name, func(t *testing.T) {
+			n := newNode(t, role, "/usr/local", nil)
+			n.prepare("old", n.reboot("yesterday", 24*time.Hour), nodetask.Needless)
+			n.prepare("one", n.reboot("now", 0), nodetask.Succeeded)
+			n.start(nodetask.Task{ID: "one", Verb: nodetask.Switch})
+			n.AwaitEnd()
+			n.Boot()
+			// The power fails while the unit waits for health.
+			n.Await("systemctl is-active drover-task || [ -e " + stateDir + "/tasks/one/switch.result ]")
+			n.PowerOff()
+			n.Boot()
+			n.do(nodetask.Read, "one", nodetask.Succeeded)
+			n.wantClean()
 
-		// By its age alone, the host would reboot again.
-		n.prepare("two", n.reboot("now", 0), nodetask.Needless)
-		n.wantClean()
-		n.PowerOff()
+			// By its age alone, the host would reboot again.
+			n.prepare("two", n.reboot("now", 0), nodetask.Needless)
+			n.wantClean()
+		})
 	}
 }
 
