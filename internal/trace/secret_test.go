@@ -45,7 +45,7 @@ var texts = []string{
 	"MoveVirtualIP.From", "MoveVirtualIP.To",
 	"Node.Ready",
 	"PendingChart.Name", "PendingChart.Problem",
-	"PrepareChange.Machine",
+	"PrepareChange.Machine", "PrepareWorker.Machine",
 	"PreviousNode.Machine", "PreviousNode.Name", "PreviousNode.ResourceVersion", "PreviousNode.Worker",
 	"ProtectedPods.Names",
 	"RefuseRestore.Restore", "RefuseRestore.Why", "RefuseRotation.Rotation", "RefuseRotation.Why",
@@ -69,6 +69,7 @@ var texts = []string{
 	"VirtualIP.Unmanaged",
 	"Wait.Cause", "Wait.Machine", "Wait.Message", "Wait.Remedies", "Wait.Rule",
 	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock",
+	"WorkerQueue.Next", "WorkerWait.Cause", "WorkerWait.Machine", "WorkerWait.Message",
 	"WorkloadRollout.Object", "WorkloadRollout.Revision",
 }
 
