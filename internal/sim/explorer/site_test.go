@@ -35,7 +35,7 @@ func rollingBack(faults ...environment.Fault) Options {
 func TestRebootsAndRestoresOnHost(t *testing.T) {
 	for _, o := range []Options{
 		rebooting(1), rebooting(2), rebooting(3), gated(withSchedule(rebooting(3))), withVirtualIP(rebooting(3)), withSchedule(renewingWorker()),
-		rebooting(3, environment.HostFailure), restoringOnHost(1), restoringOnHost(3), rollingBack(environment.ScaleUp),
+		rebooting(3, environment.HostFailure), restoringOnHost(1), restoringOnHost(3), rollingBack(environment.ScaleUp, environment.ScaleUp),
 	} {
 		mustHoldInPlace(t, o)
 	}
