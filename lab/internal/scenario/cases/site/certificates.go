@@ -35,7 +35,8 @@ func playWorkerCertificates(ctx context.Context, r *harness.Run) {
 
 func awaitExpiry(ctx context.Context, c *changes.InPlace, after time.Time) (found *controlplanev1.WorkerCertificatesStatus) {
 	c.WaitNone(ctx, "a later expiry of the worker", func(ctx context.Context) []string {
-		if found = c.TypedPlane(ctx).Status.WorkerCertificates; found == nil || !found.ExpireAt.After(after) {
+		found = c.TypedPlane(ctx).Status.WorkerCertificates
+		if found == nil || !found.ExpireAt.After(after) {
 			return []string{harness.Text(found)}
 		}
 		return nil

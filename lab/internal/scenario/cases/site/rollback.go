@@ -124,7 +124,8 @@ func (c *rollback) healthSeconds() int {
 func hasMarker(ctx context.Context, c *changes.InPlace, name string) (has bool) {
 	c.WaitNone(ctx, "an answer about "+name, func(ctx context.Context) []string {
 		err := c.Workload.Get(ctx, client.ObjectKeyFromObject(restores.Marker(name)), restores.Marker(name))
-		if has = err == nil; !has && !apierrors.IsNotFound(err) {
+		has = err == nil
+		if !has && !apierrors.IsNotFound(err) {
 			return []string{err.Error()}
 		}
 		return nil
