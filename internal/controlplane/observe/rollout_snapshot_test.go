@@ -83,7 +83,7 @@ func TestAnOldSnapshotCountsOnlyAfterTheFirstServer(t *testing.T) {
 	p.Expect(p.after(0).RolloutSnapshot.Requested).To(BeFalse(), "a missing server is no begun rollout")
 	take(first + "-2")
 
-	p.ControlPlane.Spec.Version = "v1.36.4+rke2r1"
+	p.ControlPlane.Spec = p.Scope().ControlPlane.Spec
 	p.AddServer(1)
 	p.Expect(p.after(7 * 24 * time.Hour).RolloutSnapshot).To(And(HaveField("Name", first+"-2"), HaveField("Available.Value", true)))
 }
