@@ -15,7 +15,7 @@ import (
 
 // workerCertificates returns the dates that the upkeep has recorded. If the Machines can't be listed, the status stays.
 func (r *Reconciler) workerCertificates(ctx context.Context, s *scope.Scope) *controlplanev1.WorkerCertificatesStatus {
-	machines, err := s.AllMachines(ctx, r.Client)
+	machines, err := s.CachedMachines(ctx, r.Client)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to summarize the certificates of workers")
 		return s.ControlPlane.Status.WorkerCertificates.DeepCopy()

@@ -20,7 +20,7 @@ import (
 // ReleaseWorkers removes Drover's cordon and tasks from the workers that do not restart. Restored data contain them if a
 // worker restarted at the time of the snapshot.
 func ReleaseWorkers(ctx context.Context, management client.Reader, cluster *workload.Cluster, s *scope.Scope) error {
-	workers, err := workersOf(ctx, management, s)
+	workers, err := workersOf(s.AllMachines(ctx, management))
 	if err != nil || len(workers) == 0 {
 		return err
 	}

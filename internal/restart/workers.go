@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -25,21 +23,15 @@ const maxCandidates = 10
 func (r ChangeRecord) BelongsToRollout() bool { return r.OnlyRestart }
 
 // workersOf returns the workers that a rollout can restart, by name. The Machines may belong to a cache.
-func workersOf(ctx context.Context, r client.Reader, s *scope.Scope) ([]*clusterv1.Machine, error) {
-	list := &clusterv1.MachineList{}
-	err := r.List(ctx, list, client.InNamespace(s.Cluster.Namespace),
-		client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy)
-	if err != nil {
-		return nil, fmt.Errorf("failed to list the Machines of Cluster %s: %w", s.Cluster.Name, err)
-	}
+func workersOf(machines []clusterv1.Machine, err error) ([]*clusterv1.Machine, error) {
 	var out []*clusterv1.Machine
-	for i := range list.Items {
-		if m := &list.Items[i]; desired.IsWorker(m) {
+	for i := range machines {
+		if m := &machines[i]; desired.IsWorker(m) {
 			out = append(out, m)
 		}
 	}
 	slices.SortFunc(out, func(a, b *clusterv1.Machine) int { return cmp.Compare(a.Name, b.Name) })
-	return out, nil
+	return out, err
 }
 
 func hasRolloutRecord(m *clusterv1.Machine) bool {
@@ -50,7 +42,7 @@ func hasRolloutRecord(m *clusterv1.Machine) bool {
 // ObserveWorkers describes the workers that have to reboot or to renew their certificates, and only reads. Without such
 // workers, ObserveWorkers sends no request.
 func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.WorkerRestarts, error) {
-	all, err := workersOf(ctx, c.Client, s)
+	all, err := workersOf(s.CachedMachines(ctx, c.Client))
 	if err != nil {
 		return model.WorkerRestarts{}, err
 	}
@@ -102,7 +94,7 @@ var ErrWorkerChanged = errors.New("the workers have changed since the decision")
 // PrepareWorker begins the reboot of a worker, or the renewal of its certificates.
 func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string, reboots bool) error {
 	// The cache may lack the record of the last worker that has begun, and the observation does not cover workers.
-	all, err := workersOf(ctx, c.Live, s)
+	all, err := workersOf(s.AllMachines(ctx, c.Live))
 	if err != nil {
 		return err
 	}
@@ -128,7 +120,7 @@ func (c *Changer) FollowWorkers(ctx context.Context, s *scope.Scope) error {
 	if s.Paused() {
 		return nil
 	}
-	all, err := workersOf(ctx, c.Client, s)
+	all, err := workersOf(s.CachedMachines(ctx, c.Client))
 	errs := []error{err}
 	for _, m := range all {
 		if w := c.rolloutWorker(s, m); hasRolloutRecord(m) || (LostRecord(m) && w.rival() == "") {

@@ -66,6 +66,8 @@ type Scope struct {
 
 	// unconfirmed are the infrastructure machines that only a cache has reported as missing.
 	unconfirmed []*unstructured.Unstructured
+
+	cachedMachines []clusterv1.Machine
 }
 
 // Load reads the Scope of a control plane. The reader cached may be cached even if c
@@ -141,6 +143,14 @@ func (s *Scope) AllMachines(ctx context.Context, r client.Reader) ([]clusterv1.M
 		return nil, fmt.Errorf("failed to list the Machines of Cluster %s: %w", s.ClusterKey(), err)
 	}
 	return list.Items, nil
+}
+
+// CachedMachines is AllMachines from a cache. The steps of one reconcile share the first result.
+func (s *Scope) CachedMachines(ctx context.Context, cached client.Reader) (_ []clusterv1.Machine, err error) {
+	if s.cachedMachines == nil {
+		s.cachedMachines, err = s.AllMachines(ctx, cached)
+	}
+	return s.cachedMachines, err
 }
 
 func (s *Scope) loadConfig(ctx context.Context, c client.Reader, m *clusterv1.Machine) error {
