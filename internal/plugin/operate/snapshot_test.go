@@ -126,7 +126,7 @@ func TestRestoreChoosesAmongSnapshots(t *testing.T) {
 	w := newWorld(t)
 	w.restore(RestoreOptions{})
 	w.fails("choose the data with --snapshot, --file or --newest-member")
-	const note = "Drover reads the bucket every 10 minutes, so newer files may be missing here. --file takes any file of the bucket.\n"
+	const note = "Drover lists the snapshots every 10 minutes, so newer files may be missing here. --file also takes such a file.\n"
 	w.shows("has no available RKE2Snapshot.\n" + note)
 	for i := range listed + 1 {
 		w.existing(fmt.Sprintf("s%02d", i), "prod", taken.Add(time.Duration(i)*time.Hour), controlplanev1.SnapshotAvailableReason)
