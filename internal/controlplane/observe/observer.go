@@ -133,20 +133,25 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	o.schedule(s, &observed)
 	o.durations(s, &observed, reading.period)
 	o.slowJoins(ctx, s, &observed)
+	o.nextServer(ctx, s, &observed)
+	return observed, nil
+}
+
+// nextServer adds what a new server needs, if one may be created.
+func (o *Observer) nextServer(ctx context.Context, s *scope.Scope, observed *model.Observation) {
 	switch {
 	case s.Operation.Is(record.Restores):
 		if s.Operation.Phase() == record.Verified && !s.Operation.RestoresOnHost() {
 			observed.Cluster.BootstrapData = o.restoredBootstrapData(ctx, s)
 		}
-	case awaitsFirstServer(observed):
+	case awaitsFirstServer(*observed):
 		if fact, fatal := o.fatalForFirstServer(ctx, s); fatal {
 			observed.Cluster.BootstrapData = fact
 		}
-	case mayCreate(observed):
+	case mayCreate(*observed):
 		o.registration(ctx, s, &observed.Cluster)
 		observed.Cluster.BootstrapData = o.recentBootstrapData(ctx, s)
 	}
-	return observed, nil
 }
 
 func (o *Observer) restores() restore.Observer {

@@ -113,9 +113,7 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 	case SetNodeRef:
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
 	case TakeSlot, ReleaseSlot:
-		w.Schedule.SlotOffered = false
-		w.Schedule.SlotTaken = c.Verb == TakeSlot && w.Schedule.hasSlots()
-		return outcome{done: true}
+		return w.setSlot(c.Verb == TakeSlot)
 	case AdvanceRotation, CallSupervisor, RestartWorker, RefuseRotation, CompleteRotation:
 		return w.rotate(c, on)
 	case TakeSnapshot:
@@ -128,6 +126,12 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 	default:
 		return w.operate(c.Verb)
 	}
+}
+
+func (w *World) setSlot(taken bool) outcome {
+	w.Schedule.SlotOffered = false
+	w.Schedule.SlotTaken = taken && w.Schedule.hasSlots()
+	return outcome{done: true}
 }
 
 func (w *World) create(previous bool) outcome {

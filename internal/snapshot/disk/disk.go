@@ -31,6 +31,8 @@ type errMissing struct{ name, node string }
 func (e errMissing) Error() string {
 	return fmt.Sprintf("the host of Node %s has no snapshot %q", e.node, e.name)
 }
+
+// Is makes errors.Is find bucket.ErrNotFound.
 func (errMissing) Is(target error) bool { return target == bucket.ErrNotFound }
 
 // Supervisor is the part of supervisor.Client that a Disk needs.
