@@ -6,7 +6,7 @@ const (
 	// Set by Drover on: Machine.
 	RebootedAfterAnnotation = "rke2.controlplane.cluster.x-k8s.io/rebooted-after"
 
-	// SkipRestartAnnotation, with any value, makes reboots and the renewal of certificates leave out the worker. See
+	// SkipRestartAnnotation makes reboots and the renewal of certificates leave out the worker, with any value. See
 	// docs/operate/reboot.md.
 	//
 	// Set by you on: Machine of a worker.
