@@ -122,6 +122,7 @@ func TestJudge(t *testing.T) {
 	} {
 		cp := &controlplanev1.RKE2ControlPlane{}
 		cp.Spec.ServerConfig.Etcd.BackupConfig = controlplanev1.EtcdBackupConfig{ScheduleCron: test.schedule, DisableAutomaticSnapshots: ptr.To(test.disabled)}
+		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Bucket: "backups"}
 		if test.cluster > 0 {
 			cp.Status.Conditions = []metav1.Condition{initializedAt(now.Add(-test.cluster))}
 		}

@@ -118,9 +118,11 @@ func TestFailedRestoreGoesBackToThePresentData(t *testing.T) {
 func TestRollbackNamesTheLostWrites(t *testing.T) {
 	t.Parallel()
 	h := newDataHost(t, snapshotOf("saved", oldToken))
+	// The time comes from the clock before the snapshot, and not from its name, which has 22:13:20.
+	h.run(`echo 'date() { if [ "$1" = -u ]; then echo 2023-11-14T22:13:19Z; else command date "$@"; fi; }' >>host.sh`)
 	h.prepare("a", h.failingUpgrade(), Succeeded)
 	h.doSwitch(Reverted, "the previous release and the snapshot from before the change, and RKE2 is healthy again",
-		"All writes since 2023-11-14T22:13:20Z are lost. Restart rke2-agent on each worker",
+		"All writes since 2023-11-14T22:13:19Z are lost. Restart rke2-agent on each worker",
 		"The data of the failed release are in /data/server/db/drover-kept-a.")
 	h.want("xargs <served; test -e active", presentStart+" present/present/true saved/saved/false")
 	h.want("grep -ac migrated data/server/db/drover-kept-a/etcd/member/snap/db", "1")

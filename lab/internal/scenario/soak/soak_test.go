@@ -38,6 +38,15 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 			drawn[s], drawn[step{name: s.name}] = true, true
 		}
 	}
+	for seed := range uint64(20) {
+		steps := randomSteps(seed, 1, 5, kinds{site: true})
+		if !contains(steps, "reboot-all") || !contains(steps, "restore-on-host") {
+			t.Fatalf("seed %d: %v", seed, steps)
+		}
+		for _, s := range steps {
+			drawn[s], drawn[step{name: s.name}] = true, true
+		}
+	}
 	for seed := range uint64(50) {
 		schedule := randomSteps(seed, 3, 8, kinds{windows: true})
 		if !contains(schedule, "close-window") || !contains(schedule, "occupy") || !contains(schedule, "upgrade") {
