@@ -22,7 +22,7 @@ type syntax struct {
 
 // syntaxes lacks the settings that accept any value.
 var syntaxes = map[string]syntax{
-	controlplanev1.HoldRolloutAnnotation:           {isReason, "holds the rollout, like any value: to end the hold, remove the annotation"},
+	controlplanev1.HoldRolloutAnnotation:           {IsReason, "holds the rollout, like any value: to end the hold, remove the annotation"},
 	controlplanev1.RolloutOrderAnnotation:          {IsOrder, "is not an order: " + OrderAdvice},
 	controlplanev1.PassStopAnnotation:              {isNumber, "is not a revision, so the control plane stays stopped: use the number in status.wave.revision"},
 	controlplanev1.PassWaveAnnotation:              {isNumber, "is not a revision, so later waves still wait: use the number in status.wave.revision"},
@@ -32,7 +32,7 @@ var syntaxes = map[string]syntax{
 	controlplanev1.AcceptedTemplatesAnnotation:     {areNames, "is not a list of templates: use names, separated by commas"},
 	controlplanev1.IgnoredChartsAnnotation:         {areNames, "is not a list of HelmCharts: use names, separated by commas"},
 	controlplanev1.InPlaceAnnotation:               {isMode, "is not a mode: use Never, Prefer or Require"},
-	controlplanev1.SkipRotationAnnotation:          {isReason, "makes rotations leave out the worker, like any value: remove the annotation instead"},
+	controlplanev1.SkipRotationAnnotation:          {IsReason, "makes rotations leave out the worker, like any value: remove the annotation instead"},
 	bootstrapv1.DataLimitAnnotation:                {isNumber, "is not a size, so no bootstrap data are written: use a number of bytes, or 0 for no limit"},
 }
 
@@ -53,8 +53,8 @@ func valueProblem(name, value string) string {
 	return ""
 }
 
-// isReason is false for a value that is meant to switch a setting off.
-func isReason(text string) bool {
+// IsReason is false for a value that is meant to switch a setting off.
+func IsReason(text string) bool {
 	return !slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(strings.TrimSpace(text)))
 }
 

@@ -113,14 +113,14 @@ func (h Holder) each(ctx context.Context, keys []client.ObjectKey, change func(*
 	return cmp.Or(errors.Join(failures...), outcome)
 }
 
-func (h Holder) patch(ctx context.Context, c *cluster, annotations, spec map[string]any) error {
+func (h Holder) patch(ctx context.Context, c *cluster, annotations, spec map[string]any, options ...client.PatchOption) error {
 	changes := map[string]any{"metadata": map[string]any{"annotations": annotations}}
 	if spec != nil {
 		changes["spec"] = spec
 	}
 	patch, err := json.Marshal(changes)
 	if err == nil {
-		err = h.Client.Patch(context.WithoutCancel(ctx), c.plane, client.RawPatch(types.MergePatchType, patch))
+		err = h.Client.Patch(context.WithoutCancel(ctx), c.plane, client.RawPatch(types.MergePatchType, patch), options...)
 	}
 	if err != nil {
 		return fmt.Errorf("failed to change RKE2ControlPlane %s/%s: %w%s", c.plane.Namespace, c.plane.Name, err, hint(err))

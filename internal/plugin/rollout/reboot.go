@@ -12,7 +12,9 @@ import (
 	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -32,7 +34,15 @@ func (r Reboot) Request(ctx context.Context, keys []client.ObjectKey) error {
 	if err != nil {
 		return err
 	}
-	if err := r.each(ctx, keys, func(c *cluster) error { return r.propose(ctx, c, now) }); err != nil {
+	var clusters []*cluster
+	err = r.each(ctx, keys, func(c *cluster) error {
+		clusters = append(clusters, c)
+		if err := r.propose(ctx, c, now); err != nil {
+			return err
+		}
+		return r.setRebootAfter(ctx, c, now.UTC().Format(time.RFC3339), client.DryRunAll)
+	})
+	if err != nil {
 		r.Console.Line("Nothing is changed.")
 		return err
 	}
@@ -45,15 +55,23 @@ func (r Reboot) Request(ctx context.Context, keys []client.ObjectKey) error {
 			return err
 		}
 	}
-	at := now.UTC().Format(time.RFC3339)
-	return r.each(ctx, keys, func(c *cluster) error {
-		if err := r.setRebootAfter(ctx, c, at); err != nil {
-			return err
+	return r.begin(ctx, clusters, now.UTC().Format(time.RFC3339))
+}
+
+// begin stops at the first failure. The clusters have the order of their waves.
+func (r Reboot) begin(ctx context.Context, clusters []*cluster, at string) error {
+	for i, c := range clusters {
+		err := ctx.Err()
+		if err == nil {
+			err = r.setRebootAfter(ctx, c, at)
+		}
+		if err != nil {
+			return fmt.Errorf("%d of %d clusters have the request; run the command again for %s and those after it: %w", i, len(clusters), c.key, err)
 		}
 		r.Console.Line("%s reboots each host that has booted before %s.", c.key, at)
 		r.Console.Line("  - watch: %s --watch", c.command("explain"))
-		return nil
-	})
+	}
+	return nil
 }
 
 // Cancel removes spec.rollout.rebootAfter.
@@ -77,8 +95,8 @@ func (r Reboot) Cancel(ctx context.Context, keys []client.ObjectKey) error {
 }
 
 // setRebootAfter reads the result, because the API server drops a field that an older CRD lacks.
-func (r Reboot) setRebootAfter(ctx context.Context, c *cluster, value any) error {
-	if err := r.patch(ctx, c, map[string]any{}, map[string]any{"rollout": map[string]any{"rebootAfter": value}}); err != nil {
+func (r Reboot) setRebootAfter(ctx context.Context, c *cluster, value any, options ...client.PatchOption) error {
+	if err := r.patch(ctx, c, map[string]any{}, map[string]any{"rollout": map[string]any{"rebootAfter": value}}, options...); err != nil {
 		return err
 	}
 	if value != nil && c.plane.Spec.Rollout.RebootAfter.IsZero() {
@@ -141,6 +159,11 @@ func (c *cluster) rebootNotes(now time.Time) []string {
 	var notes []string
 	if c.plane.Spec.ReplicasOrDefault() == 1 {
 		notes = append(notes, "the API is down until the only server is back, and so are the pods on that server")
+	}
+	for _, m := range c.machines {
+		if value, skips := m.Annotations[controlplanev1.SkipRestartAnnotation]; skips && desired.IsWorker(&m) && !keys.IsReason(value) {
+			notes = append(notes, fmt.Sprintf("Machine %s is left out also with skip-restart=%.20q: remove the annotation instead", m.Name, value))
+		}
 	}
 	isDue := func(m clusterv1.Machine) bool { return takesReboots(&m) && desired.IsRebootDue(c.plane, &m, now) }
 	earlier := desired.RebootRequest(c.plane)

@@ -3,6 +3,8 @@ package rollout
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -13,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -29,6 +32,8 @@ type rebootWorld struct {
 	world
 	Reboot
 	out bytes.Buffer
+	// refuse returns the answer to a write, and may be nil.
+	refuse func(name string, isDryRun bool) error
 }
 
 // newRebootWorld applies change to the control plane of the later wave.
@@ -40,6 +45,14 @@ func newRebootWorld(t *testing.T, change func(*controlplanev1.RKE2ControlPlane))
 	scheme, err := apiserver.Scheme()
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	record := func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+		isDryRun := len(options) > 0
+		if w.refuse != nil && w.refuse(o.GetName(), isDryRun) != nil {
+			return w.refuse(o.GetName(), isDryRun)
+		}
+		if isDryRun { // the fake client does not return the result of a dry run
+			data, _ := patch.Data(o)
+			return json.Unmarshal(data, o)
+		}
 		err := c.Patch(ctx, o, patch, options...)
 		w.writes = append(w.writes, o.GetName()+"="+desired.RebootRequest(o.(*controlplanev1.RKE2ControlPlane)))
 		return err
@@ -64,6 +77,18 @@ func TestRebootIsRequestedInWavesAndCanceled(t *testing.T) {
 	}
 	g.Expect(w.writes).To(Equal([]string{"z-canary-cp=2026-03-09T09:00:00Z", "a-prod-cp=2026-03-09T09:00:00Z", "z-canary-cp=", "a-prod-cp="}))
 	g.Expect(w.out.String()).To(ContainSubstring("shop/a-prod has no request for a reboot."))
+}
+
+func TestRebootNamesAWorkerThatIsLeftOutByMistake(t *testing.T) {
+	g, w := NewWithT(t), newRebootWorld(t, func(*controlplanev1.RKE2ControlPlane) {})
+	m := &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "shop", Name: "w", Labels: map[string]string{clusterv1.ClusterNameLabel: "a-prod"},
+		Annotations: map[string]string{controlplanev1.SkipRestartAnnotation: "false"},
+	}}
+	m.Spec.Bootstrap.ConfigRef = clusterv1.ContractVersionedObjectReference{APIGroup: "bootstrap.cluster.x-k8s.io", Kind: "RKE2Config", Name: "w"}
+	g.Expect(w.Client.Create(t.Context(), m)).To(Succeed())
+	g.Expect(w.Request(t.Context(), w.keys)).To(Succeed())
+	g.Expect(w.out.String()).To(ContainSubstring(`Machine w is left out also with skip-restart="false"`))
 }
 
 func TestRebootNeedsAConfirmation(t *testing.T) {
@@ -99,6 +124,31 @@ func TestAllClustersRebootOrNone(t *testing.T) {
 	w := newRebootWorld(t, ownedByFlux)
 	g.Expect(w.Cancel(t.Context(), w.keys)).To(MatchError(ErrNeedsOperator))
 	g.Expect(w.writes).To(BeEmpty())
+}
+
+func TestNoWaveRebootsWithoutItsCanary(t *testing.T) {
+	for name, tc := range map[string]struct {
+		refused      string
+		passesDryRun bool
+		want         string
+		writes       int
+	}{
+		"no permission for the last wave": {refused: "a-prod-cp", want: "shop/a-prod-cp: refused"},
+		"the write of the canary fails":   {refused: "z-canary-cp", passesDryRun: true, want: "0 of 2 clusters have the request"},
+		"the last write fails":            {refused: "a-prod-cp", passesDryRun: true, want: "again for shop/a-prod", writes: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, w := NewWithT(t), newRebootWorld(t, func(*controlplanev1.RKE2ControlPlane) {})
+			w.refuse = func(name string, isDryRun bool) error {
+				if name != tc.refused || (isDryRun && tc.passesDryRun) {
+					return nil
+				}
+				return errors.New("refused")
+			}
+			g.Expect(w.Request(t.Context(), w.keys)).To(MatchError(ContainSubstring(tc.want)))
+			g.Expect(w.writes).To(HaveLen(tc.writes))
+		})
+	}
 }
 
 func TestTimeIsThatOfTheAPIServer(t *testing.T) {
