@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
@@ -15,8 +16,11 @@ func wrongTypes(path *field.Path, value any, t reflect.Type) Refusal {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	if value == nil || reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
+	if value == nil {
 		return nil
+	}
+	if decoder, hasNotation := reflect.New(t).Interface().(json.Unmarshaler); hasNotation {
+		return wrongNotation(path, value, decoder)
 	}
 	if advice := mismatch(value, t); advice != "" {
 		return Refusal{field.TypeInvalid(path, field.OmitValueType{}, advice)}
@@ -37,6 +41,22 @@ func wrongTypes(path *field.Path, value any, t reflect.Type) Refusal {
 		}
 	}
 	return out
+}
+
+// wrongNotation returns a value that the decoder of its type refuses.
+func wrongNotation(path *field.Path, value any, decoder json.Unmarshaler) Refusal {
+	raw, err := json.Marshal(value)
+	if err == nil && decoder.UnmarshalJSON(raw) == nil {
+		return nil
+	}
+	advice := "has an invalid format"
+	switch decoder.(type) {
+	case *metav1.Time:
+		advice = `must be a time with a zone, such as "2026-03-09T09:00:00Z"`
+	case *metav1.Duration:
+		advice = `must be a duration, such as "90s" or "1h30m"`
+	}
+	return Refusal{field.TypeInvalid(path, field.OmitValueType{}, advice)}
 }
 
 // mismatch returns the advice for a value of another kind than its type, empty if the kinds agree.

@@ -78,6 +78,8 @@ func TestBadManifests(t *testing.T) {
 		{head + "spec: {serverConfig: {etcd: {backupConfig: {retention: 36}}}}", "backupConfig.retention: Invalid value: must be a text: put it in quotes"},
 		{head + "spec: {agentConfig: {nodeAnnotations: {a: true}}}", "nodeAnnotations[a]: Invalid value: must be a text: put it in quotes"},
 		{head + "spec: {preRKE2Commands: [{hunter2: b}]}", "preRKE2Commands[0]: Invalid value: must be a text, and no list or map"},
+		{head + "spec: {rollout: {rebootAfter: tomorrow}}", "spec.rollout.rebootAfter: Invalid value: must be a time with a zone"},
+		{head + "spec: {rollout: {after: '2026-03-09 09:00'}}", "spec.rollout.after: Invalid value: must be a time with a zone"},
 		{head + "spec: {preRKE2Commands: hunter2}", "preRKE2Commands: Invalid value: must be a list"},
 		{head + "spec: {rollout: {hold: 'true'}}", "hold: Invalid value: must be true or false, without quotes"},
 		{"{apiVersion: a/b/c, kind: Secret, metadata: {name: a}, stringData: {token: hunter2}}", "not a Kubernetes object"},
