@@ -67,18 +67,18 @@ func TestFilesThatAreNotDeleted(t *testing.T) {
 			f.delete(s)
 			f.awaitGone(s)
 			f.Expect(f.s3.Keys()).To(HaveLen(1))
-			f.awaitKeptEvent(c.cause)
+			f.awaitEvent("FileKept", c.cause)
 		})
 	}
 }
 
-func (f *fixture) awaitKeptEvent(cause string) {
+func (f *fixture) awaitEvent(reason, cause string) {
 	f.t.Helper()
 	f.Eventually(func() ([]eventsv1.Event, error) {
 		events := &eventsv1.EventList{}
 		err := api.List(f.t.Context(), events, client.InNamespace(f.namespace))
 		return events.Items, err
-	}).Should(ContainElement(And(HaveField("Reason", "FileKept"), HaveField("Note", ContainSubstring(cause)))))
+	}).Should(ContainElement(And(HaveField("Reason", reason), HaveField("Note", ContainSubstring(cause)))))
 }
 
 func TestFileOfAPreviousTokenIsDeleted(t *testing.T) {
@@ -96,7 +96,7 @@ func TestFileThatSurvivesItsDeletionIsReported(t *testing.T) {
 	f.s3.KeepObjects()
 	f.delete(s)
 	f.awaitGone(s)
-	f.awaitKeptEvent("still exists")
+	f.awaitEvent("FileKept", "still exists")
 }
 
 func TestFileStaysForASecondSnapshot(t *testing.T) {
@@ -108,7 +108,7 @@ func TestFileStaysForASecondSnapshot(t *testing.T) {
 	f.delete(first)
 	f.awaitGone(first)
 	f.Expect(f.s3.Keys()).To(HaveLen(1))
-	f.awaitKeptEvent("RKE2Snapshot second")
+	f.awaitEvent("FileKept", "RKE2Snapshot second")
 	f.delete(second)
 	f.awaitGone(second)
 	f.Expect(f.s3.Keys()).To(BeEmpty())
@@ -152,5 +152,5 @@ func TestFileStaysWithoutItsCluster(t *testing.T) {
 	f.delete(f.cluster)
 	f.awaitGone(s)
 	f.Expect(f.s3.Keys()).To(HaveLen(1))
-	f.awaitKeptEvent("no access to the bucket")
+	f.awaitEvent("FileKept", "no access to the bucket")
 }

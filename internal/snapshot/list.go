@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -20,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/storage"
@@ -87,6 +89,9 @@ func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 		return r.RetryAfter, err
 	}
 	if failure != nil {
+		if onHost { // there is no condition for the cause
+			r.recorder.Eventf(cp, nil, corev1.EventTypeWarning, hostUnlistedEvent, "List", "Failed to list the snapshots on the host: %.700s", failure.Error())
+		}
 		return r.RetryAfter, r.publish(ctx, cp, unlisted(cp, failure))
 	}
 	status := r.reportShared(cp, found.foreign, judge(cp, found.own, time.Now()))
@@ -198,6 +203,16 @@ func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlP
 	return errors.Join(errs...)
 }
 
+// errLeftOnHost is why Drover no longer uses a snapshot on a host.
+var errLeftOnHost = fmt.Errorf("the file is only on the host of one server, and lost with that host: copy the file to a bucket (%soperate/without-bucket.md); %w",
+	model.Manual, storage.ErrNoBucket)
+
+// hostUnlistedEvent reports that Drover can't list the snapshots on the host of a single server without a bucket. The
+// status keeps the snapshot that was found last. The note contains the cause.
+//
+// Warning event on: RKE2ControlPlane.
+const hostUnlistedEvent = "SnapshotsNotListed"
+
 // forgetHost reports the snapshots on a host as unusable once the control plane no longer has a single server.
 func (r *Reconciler) forgetHost(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, cluster string) error {
 	if desired.KeepsSnapshotsOnHost(cp) {
@@ -210,7 +225,7 @@ func (r *Reconciler) forgetHost(ctx context.Context, cp *controlplanev1.RKE2Cont
 	var errs []error
 	for i := range known.Items {
 		if s := &known.Items[i]; s.Spec.ClusterName == cluster && s.Status.OnHost && !annotations.HasPaused(s) {
-			errs = append(errs, r.report(ctx, s, bucket.Object{}, storage.ErrNoBucket))
+			errs = append(errs, r.report(ctx, s, bucket.Object{}, errLeftOnHost))
 		}
 	}
 	return errors.Join(errs...)

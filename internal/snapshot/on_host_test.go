@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -10,6 +11,8 @@ import (
 
 	. "github.com/onsi/gomega"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -21,12 +24,14 @@ import (
 type host struct {
 	mu    sync.Mutex
 	files []supervisor.Snapshot
+	// failure is the answer to a listing.
+	failure error
 }
 
 func (h *host) Snapshots(context.Context) ([]supervisor.Snapshot, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.Clone(h.files), nil
+	return slices.Clone(h.files), h.failure
 }
 
 func (h *host) SaveSnapshot(_ context.Context, base string) (string, error) {
@@ -71,4 +76,27 @@ func TestSnapshotsOfASingleServerWithoutABucket(t *testing.T) {
 	f.delete(s)
 	f.Eventually(func() error { return api.Get(t.Context(), client.ObjectKeyFromObject(s), s) }).Should(MatchError(apierrors.IsNotFound, "gone"))
 	f.Expect(h.Snapshots(t.Context())).To(ConsistOf(HaveField("Name", scheduled)))
+}
+
+func TestSnapshotsThatAreOutOfReachAreReported(t *testing.T) {
+	t.Parallel()
+	f, h := manifests(t), &host{}
+	f.host.Store(h)
+	f.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = nil
+	f.create(f.token, f.cluster, f.cp)
+	f.adopt()
+	f.initialized(time.Hour)
+	s := f.snapshot("before-cleanup", "")
+	f.create(s)
+	f.await(s, controlplanev1.SnapshotAvailableReason)
+
+	h.mu.Lock()
+	h.failure = errors.New("the supervisor is down")
+	h.mu.Unlock()
+	f.list()
+	f.awaitEvent("SnapshotsNotListed", "the supervisor is down")
+
+	f.Expect(api.Patch(t.Context(), f.cp, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"replicas":3}}`)))).To(Succeed())
+	f.await(s, controlplanev1.SnapshotPendingReason)
+	f.Expect(conditions.GetMessage(s, controlplanev1.SnapshotAvailableCondition)).To(ContainSubstring("copy the file to a bucket"))
 }

@@ -86,7 +86,7 @@ func TestClusterThatIsCreatedAgainKeepsTheEarlierSnapshots(t *testing.T) {
 			f.await(listed, controlplanev1.SnapshotAvailableReason)
 			f.delete(listed)
 			f.awaitGone(listed)
-			f.awaitKeptEvent("earlier Cluster")
+			f.awaitEvent("FileKept", "earlier Cluster")
 			f.Expect(f.s3.Keys()).To(ContainElement("prod/" + listed.Spec.File))
 		})
 	}

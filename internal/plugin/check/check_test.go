@@ -156,6 +156,7 @@ func TestEachCheck(t *testing.T) {
 		{Snapshot, Warning, "no bucket", func(u *upgrade) { u.Backup = Backup{} }},
 		{Snapshot, Warning, "die with the disk", func(u *upgrade) { u.Backup.HasBucket, u.Backup.OnHost = false, true }},
 		{Snapshot, Unknown, "denied", func(u *upgrade) { u.Backup.Incomplete = "denied" }},
+		{Snapshot, Unknown, "denied", func(u *upgrade) { u.Backup = Backup{OnHost: true, Incomplete: "denied"} }},
 
 		{Certificates, Passed, "2026-10-27", func(*upgrade) {}},
 		{Certificates, Warning, "cp-b expires on 2026-01-31", func(u *upgrade) { u.Expiries[1].At.Value = now.Add(29 * day) }},

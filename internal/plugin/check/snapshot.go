@@ -21,7 +21,7 @@ func (u *upgrade) snapshot() []Finding {
 		return []Finding{finding(Warning, "the control plane has no bucket, so Drover has no snapshot to restore").advise(useBucket)}
 	}
 	out := []Finding{finding(Warning, "the control plane has no bucket, so its snapshots die with the disk of the server").advise(useBucket)}
-	return append(out, slices.DeleteFunc(u.newestSnapshot("on the host"), func(f Finding) bool { return f.Result != Warning })...)
+	return append(out, slices.DeleteFunc(u.newestSnapshot("on the host"), func(f Finding) bool { return f.Result == Passed })...)
 }
 
 func (u *upgrade) newestSnapshot(place string) []Finding {
