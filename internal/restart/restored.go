@@ -9,21 +9,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
 // ReleaseWorkers removes Drover's cordon and tasks from the workers that do not restart. Restored data contain them if a
 // worker restarted at the time of the snapshot.
-func ReleaseWorkers(ctx context.Context, management client.Reader, cluster *workload.Cluster, s *scope.Scope) error {
-	workers, err := workersOf(s.AllMachines(ctx, management))
-	if err != nil || len(workers) == 0 {
-		return err
-	}
+func ReleaseWorkers(ctx context.Context, cluster *workload.Cluster, machines []clusterv1.Machine) error {
+	workers := workersOf(machines)
 	nodes := &corev1.NodeList{}
 	if err := cluster.Client().List(ctx, nodes); err != nil {
 		return fmt.Errorf("failed to list Nodes: %w", err)

@@ -23,7 +23,7 @@ const maxCandidates = 10
 func (r ChangeRecord) BelongsToRollout() bool { return r.OnlyRestart }
 
 // workersOf returns the workers that a rollout can restart, by name. The Machines may belong to a cache.
-func workersOf(machines []clusterv1.Machine, err error) ([]*clusterv1.Machine, error) {
+func workersOf(machines []clusterv1.Machine) []*clusterv1.Machine {
 	var out []*clusterv1.Machine
 	for i := range machines {
 		if m := &machines[i]; desired.IsWorker(m) {
@@ -31,7 +31,7 @@ func workersOf(machines []clusterv1.Machine, err error) ([]*clusterv1.Machine, e
 		}
 	}
 	slices.SortFunc(out, func(a, b *clusterv1.Machine) int { return cmp.Compare(a.Name, b.Name) })
-	return out, err
+	return out
 }
 
 func hasRolloutRecord(m *clusterv1.Machine) bool {
@@ -42,10 +42,11 @@ func hasRolloutRecord(m *clusterv1.Machine) bool {
 // ObserveWorkers describes the workers that have to reboot or to renew their certificates, and only reads. Without such
 // workers, ObserveWorkers sends no request.
 func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.WorkerRestarts, error) {
-	all, err := workersOf(s.CachedMachines(ctx, c.Client))
+	machines, err := s.CachedMachines(ctx, c.Client)
 	if err != nil {
 		return model.WorkerRestarts{}, err
 	}
+	all := workersOf(machines)
 	var reboots, renewals []*clusterv1.Machine
 	for _, m := range all {
 		if !desired.IsLeftOut(m) && desired.IsRebootDue(s.ControlPlane, m, c.now()) {
@@ -94,10 +95,11 @@ var ErrWorkerChanged = errors.New("the workers have changed since the decision")
 // PrepareWorker begins the reboot of a worker, or the renewal of its certificates.
 func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string, reboots bool) error {
 	// The cache may lack the record of the last worker that has begun, and the observation does not cover workers.
-	all, err := workersOf(s.AllMachines(ctx, c.Live))
+	machines, err := s.AllMachines(ctx, c.Live)
 	if err != nil {
 		return err
 	}
+	all := workersOf(machines)
 	i := slices.IndexFunc(all, func(m *clusterv1.Machine) bool { return m.Name == name })
 	if i < 0 || slices.ContainsFunc(all, hasRolloutRecord) {
 		return ErrWorkerChanged
@@ -120,9 +122,9 @@ func (c *Changer) FollowWorkers(ctx context.Context, s *scope.Scope) error {
 	if s.Paused() {
 		return nil
 	}
-	all, err := workersOf(s.CachedMachines(ctx, c.Client))
+	machines, err := s.CachedMachines(ctx, c.Client)
 	errs := []error{err}
-	for _, m := range all {
+	for _, m := range workersOf(machines) {
 		if w := c.rolloutWorker(s, m); hasRolloutRecord(m) || (LostRecord(m) && w.rival() == "") {
 			_, err := Drive(ctx, w)
 			errs = append(errs, err)

@@ -213,12 +213,12 @@ func TestRestoredCordonIsRemovedUnlessTheWorkerRestarts(t *testing.T) {
 	w.switches(true)
 	cluster, err := w.changer.Clusters.Connect(t.Context(), w.Scope().ClusterKey())
 	w.g.Expect(err).NotTo(HaveOccurred())
-	w.g.Expect(restart.ReleaseWorkers(t.Context(), w.Management, cluster, w.Scope())).To(Succeed())
+	w.g.Expect(restart.ReleaseWorkers(t.Context(), cluster, []clusterv1.Machine{*w.worker("w0")})).To(Succeed())
 	w.g.Expect(w.getNode().Spec.Unschedulable).To(BeTrue())
 
 	m := w.worker("w0")
 	delete(m.Annotations, controlplanev1.ChangeAnnotation)
 	w.g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
-	w.g.Expect(restart.ReleaseWorkers(t.Context(), w.Management, cluster, w.Scope())).To(Succeed())
+	w.g.Expect(restart.ReleaseWorkers(t.Context(), cluster, []clusterv1.Machine{*w.worker("w0")})).To(Succeed())
 	w.g.Expect(w.getNode().Spec.Unschedulable).To(BeFalse())
 }

@@ -155,6 +155,24 @@ func TestSteps(t *testing.T) {
 	f.Expect(nodes.Items).To(ConsistOf(HaveField("Name", "n0"), HaveField("Name", "n1")))
 }
 
+func TestWorkersAreUncordonedAlsoIfTheServerWasNotObserved(t *testing.T) {
+	f := setUp(t)
+	worker := &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "w", Labels: map[string]string{clusterv1.ClusterNameLabel: "c"}}}
+	worker.Spec.Bootstrap.ConfigRef = f.Scope().Machines["m0"].Spec.Bootstrap.ConfigRef
+	f.Create(f.Management, worker)
+	worker.Status.NodeRef.Name = "w"
+	f.Expect(f.Management.Status().Update(t.Context(), worker)).To(Succeed())
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "w", Annotations: map[string]string{controlplanev1.CordonedAnnotation: "true"}}}
+	node.Spec.Unschedulable = true
+	f.Create(f.Workload, node)
+
+	actor := act.New(act.Options{Client: f.Management, Live: f.Management, Connector: f.Connector(), Recorder: events.NewFakeRecorder(100)})
+	f.Expect(actor.Do(t.Context(), f.Scope(), model.Observation{Now: time.Now()}, model.StartRestore{Restore: "back"})).To(Succeed())
+	f.Expect(actor.Do(t.Context(), f.Scope(), model.Observation{Now: time.Now()}, model.CompleteRestore{Restore: "back"})).To(Succeed())
+	f.Expect(f.Workload.Get(t.Context(), client.ObjectKeyFromObject(node), node)).To(Succeed())
+	f.Expect(node.Spec.Unschedulable).To(BeFalse())
+}
+
 func TestReplacedTokenTakesThePlaceOfTheRestoredOne(t *testing.T) {
 	f := setUp(t)
 	cp := f.Scope().ControlPlane

@@ -146,7 +146,7 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 	case model.DeletePreviousNodes:
 		return a.deletePreviousNodes(ctx, s, observed)
 	case model.CompleteRestore:
-		if err := errors.Join(a.resetRestoredNode(ctx, s, observed), a.resetRestoredWorkers(ctx, s, observed)); err != nil {
+		if err := errors.Join(a.resetRestoredNode(ctx, s, observed), a.resetRestoredWorkers(ctx, s)); err != nil {
 			return err
 		}
 		return a.completeRestore(ctx, s, act.Restore)

@@ -7,10 +7,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
@@ -59,15 +61,16 @@ func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, observed 
 }
 
 // resetRestoredWorkers removes the marks and tasks of workers that restarted when the snapshot was taken.
-func (a *Actor) resetRestoredWorkers(ctx context.Context, s *scope.Scope, observed model.Observation) error {
-	if !slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return m.Node.Value.Exists }) {
-		return nil
+func (a *Actor) resetRestoredWorkers(ctx context.Context, s *scope.Scope) error {
+	machines, err := s.AllMachines(ctx, a.Client)
+	if err != nil || !slices.ContainsFunc(machines, func(m clusterv1.Machine) bool { return desired.IsWorker(&m) }) {
+		return err
 	}
 	session, err := a.open(ctx, s)
 	if err != nil {
 		return err
 	}
-	return restart.ReleaseWorkers(ctx, a.Client, session.Workload, s)
+	return restart.ReleaseWorkers(ctx, session.Workload, machines)
 }
 
 // deleteNode deletes the Node of a removed server, unless the Node has changed since the observation. A kubelet that
