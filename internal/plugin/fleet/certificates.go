@@ -5,6 +5,7 @@ import (
 	"time"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 )
 
 // noticeDays is how long before the expiry of a certificate an operator is needed, unless Drover renews it.
@@ -61,13 +62,12 @@ func (c *Cluster) warnAboutCertificates(now time.Time) {
 // MissingForWorkerRenewal names the fields without which Drover does not renew the certificates of workers, empty for none.
 func MissingForWorkerRenewal(cp *controlplanev1.RKE2ControlPlane) string {
 	const days, mode = "spec.rollout.before.certificatesExpiryDays", "spec.rollout.inPlace.mode"
-	hasDays, hasMode := cp.Spec.Rollout.Before.CertificatesExpiryDays != nil, cp.Spec.Rollout.InPlace.Mode.Enabled()
 	switch {
-	case hasDays && hasMode:
+	case desired.RenewsWorkers(cp):
 		return ""
-	case hasDays:
+	case cp.Spec.Rollout.Before.CertificatesExpiryDays != nil:
 		return mode
-	case hasMode:
+	case cp.Spec.Rollout.InPlace.Mode.Enabled():
 		return days
 	default:
 		return days + " and " + mode

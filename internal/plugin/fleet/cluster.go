@@ -158,6 +158,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 	if c.State != Deleting {
 		c.warn(now)
 		c.warnAboutSettings(owner)
+		c.Notes = append(c.Notes, Scheduled(c.Object, now)...)
 		c.noteBackup()
 		c.noteWorkers(owner)
 		c.noteUnknownCertificates()

@@ -51,7 +51,7 @@ var columnMeanings = map[string]string{
 	colTolerance: `Failure tolerance: how many etcd voters can fail before quorum is lost. "lost" without quorum, "?" if unknown. ` +
 		`"-" means an external datastore, no server yet, or a manager that does not report status.etcd.`,
 	colSlot:     "Whether the rollout has a rollout slot. Only with -o wide.",
-	colSnapshot: `The age of the newest snapshot in the bucket. "!" means overdue.`,
+	colSnapshot: `The age of the newest snapshot. "!" means overdue.`,
 	colCert:     `The time until the first certificate of a server or a worker expires. "!" means soon, and "?" that the time of a worker is unknown.`,
 	colSince:    "The age of the wait or the problem in MESSAGE.",
 	colRule:     "The rule that waits (docs/rules.md). Only with -o wide.",

@@ -92,6 +92,18 @@ func (c *Cluster) noteWorkers(owner *clusterv1.Cluster) {
 	}
 }
 
+// Scheduled returns a sentence for each time in the spec that is still to come.
+func Scheduled(cp *controlplanev1.RKE2ControlPlane, now time.Time) []string {
+	var out []string
+	if at := cp.Spec.Rollout.After; at.After(now) {
+		out = append(out, "spec.rollout.after replaces the servers from "+at.UTC().Format(time.RFC3339))
+	}
+	if cp.Spec.Rollout.RebootAfter.After(now) {
+		out = append(out, "spec.rollout.rebootAfter reboots the hosts from "+desired.RebootRequest(cp))
+	}
+	return out
+}
+
 // Notes returns the settings of a control plane that are valid, and may not be intended.
 func Notes(cp *controlplanev1.RKE2ControlPlane) []string {
 	if cp.Status.Wave != nil && !desired.HasOrder(cp) {

@@ -106,3 +106,23 @@ func TestAShortFaultAlarmsNoView(t *testing.T) {
 		g.Expect(explain.Explain(seenBy(p).input()).Text()).NotTo(ContainSubstring("Nothing needs you."), name)
 	}
 }
+
+func TestPlanShowsRebootsThatWait(t *testing.T) {
+	reporttest.EachHealthyMoment(t, func(name string, p *reporttest.Plane) {
+		v := seenBy(p)
+		if o, _ := planOf(v); !o.Settled || len(o.Events) > 0 {
+			return
+		}
+		v.scope.ControlPlane = p.Object.DeepCopy()
+		v.scope.ControlPlane.Spec.Rollout.RebootAfter = metav1.Date(2999, 3, 9, 9, 0, 0, 0, time.UTC)
+		if o, _ := planOf(v); !strings.Contains(o.Text(), "Later: spec.rollout.rebootAfter reboots the hosts from 2999-03-09T09:00:00Z") {
+			t.Errorf("%s: a later reboot is missing:\n%s", name, o.Text())
+		}
+		v.Observation.Machines = slices.Clone(v.Observation.Machines)
+		v.Observation.Machines[0].RebootDue = true
+		v.Observation.ControlPlane.RolloutHeld = "freeze"
+		if o, _ := planOf(v); !strings.Contains(o.Text(), "Hold: freeze") {
+			t.Errorf("%s: the hold is missing:\n%s", name, o.Text())
+		}
+	})
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/verdict"
 )
@@ -139,7 +140,8 @@ func (o *Outlook) addGates(v *Seen) {
 	o.Gates = v.gates(&o.Forecast)
 	s, cp := &v.Observation, v.scope.ControlPlane
 	o.checksUnread = forecast.ChecksUnread(*s)
-	if slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
+	o.Scheduled = fleet.Scheduled(cp, s.Now)
+	if s.HasRebootDue() || slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
 		o.Hold = s.ControlPlane.RolloutHeld
 	}
 	isInWave := cp.Status.Wave != nil && !desired.IsUnlimited(cp)
@@ -237,6 +239,8 @@ type Outlook struct {
 	HealthTimeoutSeconds int `json:"healthTimeoutSeconds,omitzero"`
 	// Hold is the reason for which the rollout is held, empty for none.
 	Hold string `json:"hold,omitzero"`
+	// Scheduled are the times in the spec that are still to come. The Events do not contain what follows these times.
+	Scheduled []string `json:"scheduled,omitzero"`
 	// Wave is the wave of a rollout that has not begun, nil if the rollout belongs to none.
 	Wave *int64 `json:"wave,omitzero"`
 	// Gates are the present waits and problems whose end the Events assume.

@@ -59,6 +59,9 @@ func (o Outlook) writeGates(b *strings.Builder) {
 	if o.Hold != "" {
 		explain.WriteLine(b, "Hold: %s. No outdated server is changed until the hold ends.", o.Hold)
 	}
+	for _, text := range o.Scheduled {
+		explain.WriteLine(b, "Later: %s. The steps end before that time.", text)
+	}
 	if w := o.ClosedWindow; w != nil {
 		explain.WriteLine(b, "Window: the rollout begins its next server on %s. If the window closes before the end, the rollout goes on in the following window.", w.Opening)
 	}
