@@ -36,18 +36,26 @@ func IsRebootDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, now 
 }
 
 // IsWorker reports whether a Machine is a worker that stays, and has an RKE2Config of its own.
-func IsWorker(m *clusterv1.Machine) bool {
+func IsWorker(m *clusterv1.Machine) bool { return staysAsWorker(m) && hasRKE2Config(m) }
+
+func staysAsWorker(m *clusterv1.Machine) bool {
 	_, isServer := m.Labels[clusterv1.MachineControlPlaneLabel]
+	return !isServer && m.DeletionTimestamp.IsZero()
+}
+
+func hasRKE2Config(m *clusterv1.Machine) bool {
 	ref := m.Spec.Bootstrap.ConfigRef
-	runsRKE2 := ref.APIGroup == bootstrapv1.GroupVersion.Group && ref.Kind == "RKE2Config"
-	return !isServer && runsRKE2 && m.DeletionTimestamp.IsZero()
+	return ref.APIGroup == bootstrapv1.GroupVersion.Group && ref.Kind == "RKE2Config"
+}
+
+func runsWindows(m *clusterv1.Machine) bool {
+	return m.Status.NodeInfo != nil && m.Status.NodeInfo.OperatingSystem == string(corev1.Windows)
 }
 
 // IsLeftOut reports whether a worker neither reboots nor renews its certificates.
 func IsLeftOut(m *clusterv1.Machine) bool {
 	_, skipped := m.Annotations[controlplanev1.SkipRestartAnnotation]
-	info := m.Status.NodeInfo
-	return skipped || (info != nil && info.OperatingSystem == string(corev1.Windows))
+	return skipped || runsWindows(m)
 }
 
 // RenewsWorkers reports whether the spec asks for the restart of workers whose certificates are due.

@@ -4,11 +4,9 @@ import (
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
-	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
@@ -22,21 +20,19 @@ func WorkerCertificatesExpiry(m *clusterv1.Machine) (time.Time, bool) {
 // IsWatchedWorker reports whether Drover watches the certificates of a Machine as those of a worker: the Machine has
 // joined with RKE2, does not run Windows, and is not being deleted.
 func IsWatchedWorker(m *clusterv1.Machine) bool {
-	if _, isServer := m.Labels[clusterv1.MachineControlPlaneLabel]; isServer || !m.DeletionTimestamp.IsZero() {
+	if !staysAsWorker(m) {
 		return false
 	}
 	// A move to another management cluster keeps the date, and loses the status for a while.
 	if _, recorded := WorkerCertificatesExpiry(m); recorded {
 		return true
 	}
-	info := m.Status.NodeInfo
-	if !m.Status.NodeRef.IsDefined() || (info != nil && info.OperatingSystem == string(corev1.Windows)) {
+	if !m.Status.NodeRef.IsDefined() || runsWindows(m) {
 		return false
 	}
 	// The Machines of a MachinePool have no RKE2Config.
-	ref := m.Spec.Bootstrap.ConfigRef
-	hasConfig := ref.Kind == "RKE2Config" && ref.APIGroup == bootstrapv1.GroupVersion.Group
-	return hasConfig || (info != nil && strings.Contains(info.KubeletVersion, "+rke2"))
+	info := m.Status.NodeInfo
+	return hasRKE2Config(m) || (info != nil && strings.Contains(info.KubeletVersion, "+rke2"))
 }
 
 // WorkerCertificates summarizes the recorded dates of the watched workers among the Machines, nil for no such worker.
