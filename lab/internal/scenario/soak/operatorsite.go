@@ -63,7 +63,8 @@ func (o *operator) notRebooted(ctx context.Context) (out []string) {
 }
 
 func (o *operator) restoreOnHost(ctx context.Context, fault string) {
-	o.wait(ctx, settled)
+	// A host that boots shows no progress for longer than a lull.
+	o.poll(ctx, func(ctx context.Context) bool { return len(o.differences(ctx)) == 0 || o.quiet(o.acted) > o.stall/2 })
 	if o.Spec.Servers != 1 || len(o.differences(ctx)) > 0 {
 		o.skipped++
 		o.Run.Note("the step is skipped: the cluster is no idle single server")
