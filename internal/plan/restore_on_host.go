@@ -15,7 +15,7 @@ var restoreOnHost = Rule{
 	Name:     RestoreOnHost,
 	Activity: Restoring,
 	Why: "The host has the only copy of the data, so it checks the snapshot and the token before the start, and keeps the present data until the restored server is healthy. " +
-		"A second attempt could lose data that nobody has given up.",
+		"A second attempt could lose data that the confirmation does not cover.",
 	Next: "the restore is completed, or the host goes back to its present data",
 	Options: []string{
 		"before the start, delete the RKE2Restore to cancel the restore",

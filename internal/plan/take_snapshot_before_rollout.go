@@ -45,7 +45,7 @@ var takeSnapshotBeforeRollout = Rule{
 		return wait(model.Wait{
 			Cause: snapshotCause(s), Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker, model.RemedySkipSnapshot},
 			Message:       fmt.Sprintf(format, s.Name, s.Available.Reason),
-			Blockers:      []model.Blocker{{Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is in the bucket, or remove spec.rollout.snapshotBefore from the control plane"}},
+			Blockers:      []model.Blocker{{Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is available, or remove spec.rollout.snapshotBefore from the control plane"}},
 			NeedsOperator: s.Available.Known,
 			Recheck:       later,
 		})

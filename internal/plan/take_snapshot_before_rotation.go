@@ -35,7 +35,7 @@ var takeSnapshotBeforeRotation = Rule{
 				Cause: snapshotCause(s), Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker, model.RemedySkipSnapshot},
 				Message: fmt.Sprintf("rotation %s does not start before snapshot %s is available: %s", v.Rotation.Name, s.Name, s.Available.Reason),
 				Blockers: []model.Blocker{{
-					Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is in the bucket, or set spec.skipSnapshot of the RKE2Rotation to true",
+					Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is available, or set spec.skipSnapshot of the RKE2Rotation to true",
 				}},
 				NeedsOperator: s.Available.Known, Recheck: later,
 			})

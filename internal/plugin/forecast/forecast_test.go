@@ -100,7 +100,7 @@ func TestForecastOfTheSnapshotBeforeARollout(t *testing.T) {
 	s := fleet(3, 1, true)
 	s.RolloutSnapshot = &model.RolloutSnapshot{Name: "before-upgrade", Available: model.Known(false, s.Now)}
 	f := foresee(t, s)
-	if !f.Settled || f.Totals.Replaced != 3 || f.Events[0].Text != "take snapshot before-upgrade" || f.Events[1].Text != "the snapshot is in the bucket" {
+	if !f.Settled || f.Totals.Replaced != 3 || f.Events[0].Text != "take snapshot before-upgrade" || f.Events[1].Text != "the snapshot is available" {
 		t.Errorf("%+v", f.Events[:2])
 	}
 	if n := len(foresee(t, fleet(3, 1, true)).Events); len(f.Events) != n+2 {

@@ -48,3 +48,22 @@ func TestForecastOfTheStartOfARestore(t *testing.T) {
 		})
 	}
 }
+
+func TestRestoreOnTheHostRestartsOnce(t *testing.T) {
+	for name, c := range map[string]*model.Change{
+		"not begun": nil,
+		"prepared":  {Step: model.StepPrepare, State: model.ChangeSucceeded, Desired: true, Restores: true},
+		"running":   {Step: model.StepSwitch, State: model.ChangeRunning, Desired: true, Restores: true},
+		"restored":  {Step: model.StepSwitch, State: model.ChangeSucceeded, Desired: true, Restores: true},
+	} {
+		s := fleet(1, 1, false)
+		s.ControlPlane.InPlace = model.InPlacePrefer
+		s.Machines[0].Change = c
+		s.Restore = &model.Restore{Name: "back", OnHost: true, Started: c != nil, TakenAt: s.Now.Add(-time.Hour), Copy: model.Known(true, s.Now)}
+		f := foresee(t, s)
+		restarts := slices.DeleteFunc(slices.Clone(f.Events), func(e Event) bool { return !strings.HasPrefix(e.Text, "end the change") })
+		if !f.Settled || len(restarts) != 1 || len(f.Servers) > 0 || f.Totals != (Totals{}) {
+			t.Errorf("%s: %+v", name, f)
+		}
+	}
+}

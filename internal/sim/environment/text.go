@@ -119,7 +119,7 @@ var sentences = [numKinds]string{
 	NewerSnapshotFound:      "the bucket has newer data than the member",
 	CopyDisappears:          "the copy of the data is deleted from the bucket",
 	UserSupersedes:          "a user supersedes the restore by another one",
-	SnapshotTaken:           "the snapshot is in the bucket",
+	SnapshotTaken:           "the snapshot is available",
 
 	WindowOpens:       "a maintenance window opens",
 	WindowCloses:      "the maintenance window closes",
@@ -202,7 +202,7 @@ var sentences = [numKinds]string{
 	StepRunsAgain:        "the change of %s shows no result again",
 
 	UserRotates:           "a user requests a rotation",
-	RotationSnapshotTaken: "the snapshot before the rotation is in the bucket",
+	RotationSnapshotTaken: "the snapshot before the rotation is available",
 	CallBegins:            "the called server encrypts with a new key",
 	CallEnds:              "the called server has changed the datastore",
 	CallBreaksOff:         "the call breaks off",
