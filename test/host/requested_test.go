@@ -42,6 +42,10 @@ func TestTheUnitRebootsOnce(t *testing.T) {
 
 func TestARefusedRebootIsLeftToTheOperator(t *testing.T) {
 	n := newNode(t, render.Worker, "/usr/local", nil)
+	n.Run("systemd-run --unit update systemd-inhibit --what=shutdown sleep infinity")
+	n.Await("systemd-inhibit --list | grep -q infinity")
+	n.prepare("locked", n.reboot("now", 0), nodetask.Blocked, "a program blocks the shutdown")
+	n.Run("systemctl stop update")
 	n.prepare("one", n.reboot("now", 0), nodetask.Succeeded)
 	n.Run("systemctl mask --runtime reboot.target")
 	n.do(nodetask.Switch, "one", nodetask.Failed, "failed to reboot")

@@ -103,7 +103,7 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	case len(s.Machines) == 1 && len(s.Etcd.Members.Value) <= 1:
 		return []RepairStep{back, {
 			"otherwise, keep the Machine, and move etcd with its data to the new address: " + onHost,
-			"systemctl stop rke2-server && { rke2 server --cluster-reset --server=; systemctl start rke2-server; }",
+			"systemctl stop rke2-server && { umask 022; rke2 server --cluster-reset --server=; systemctl start rke2-server; }",
 		}, workers}
 	case s.Etcd.Members.Known && quorum.AfterRemoval(s.Etcd.Members.Value, member.ID).OK:
 		return []RepairStep{back, {Text: "otherwise, delete Machine " + m.Name + ": the other servers have the data, and Drover replaces the server"}}

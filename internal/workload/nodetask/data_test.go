@@ -75,6 +75,8 @@ func TestRestoreIsBlockedBeforeAnyChange(t *testing.T) {
 		"a rotated token":    {events: "echo " + newToken + " >data/server/token", want: "does not open the snapshot"},
 		"a wrong token":      {events: ":", token: newToken, want: "does not open the snapshot"},
 		"no way to end etcd": {events: "rm bin/rke2-killall.sh", want: "can't stop etcd"},
+		"another runtime":    {events: "echo 'container-runtime-endpoint: /run/crio.sock' >>etc/rancher/rke2/config.yaml", want: "can't stop etcd"},
+		"a log elsewhere":    {events: "echo 'wal-dir: /wal' >data/server/db/etcd/config", want: "wal-dir"},
 		"a link":             {events: "mv data/server/db/etcd disk; ln -s $ROOT/disk data/server/db/etcd", want: "a mount point or a link"},
 		"a full disk":        {events: `echo 'df() { printf "\n- - - 200000\n"; }' >>host.sh`, want: "less than 256 MiB"},
 	} {

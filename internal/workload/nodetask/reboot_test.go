@@ -44,7 +44,7 @@ func TestHostThatHasBootedDoesNotReboot(t *testing.T) {
 func TestRebootFails(t *testing.T) {
 	t.Parallel()
 	for events, want := range map[string]string{
-		"touch inhibited":             "failed to reboot: Operation inhibited",
+		"touch masked":                "failed to reboot: Unit reboot.target is masked",
 		"touch ignores-reboot":        "the host has not rebooted",
 		`cp "$BOOT_ID" reported-boot`: "the kubelet has not reported since the reboot",
 	} {
@@ -54,4 +54,16 @@ func TestRebootFails(t *testing.T) {
 		h.doSwitch(Failed, want)
 		h.want("cat commands", "reboot")
 	}
+}
+
+func TestHostDoesNotRebootAgainstALock(t *testing.T) {
+	t.Parallel()
+	h := newFakeHost(t, "agent")
+	h.write("/inhibitors", "sleep:shutdown")
+	h.prepare("a", h.reboot("first", time.Second), Blocked, "a program blocks the shutdown")
+	h.write("/inhibitors", "sleep")
+	h.prepare("b", h.reboot("first", time.Second), Succeeded)
+	h.write("/inhibitors", "shutdown")
+	h.doSwitch(Failed, "failed to reboot: a program blocks the shutdown")
+	h.want("test ! -e commands", "")
 }

@@ -23,6 +23,9 @@ check_data() {
     replaces_data || return 0
     step='check the data of etcd'
     [ -x "$prefix/bin/rke2-killall.sh" ] || fail "The script $prefix/bin/rke2-killall.sh is missing, so the host can't stop etcd."
+    command -v ps >/dev/null || fail "The command ps is missing, so rke2-killall.sh can't stop etcd."
+    ! has_other_runtime || fail "The host has container-runtime-endpoint, so rke2-killall.sh can't stop etcd."
+    ! grep -qs '^wal-dir:' "$db/etcd/config" || fail "The setting wal-dir keeps etcd's log in another directory, so RKE2 can't restore a snapshot."
     if [ "$(stat -Lc %d "$db")" != "$(stat -c %d "$db/etcd")" ] || [ -L "$db/etcd" ]; then
         fail "The directory $db/etcd is a mount point or a link, so RKE2 can't restore a snapshot."
     fi
@@ -79,13 +82,19 @@ release_rke2() {
 
 # keep_data: the directory of etcd moves last, and proves that the rest is whole.
 keep_data() {
-    [ ! -d "$kept_data/etcd" ] || return 0
     rm -rf "$kept_data" && mkdir "$kept_data" || return
     for name in $identity; do
         [ ! -e "$data/server/$name" ] || cp -a "$data/server/$name" "$kept_data/" || return
     done
     find "$db" -maxdepth 1 -name 'etcd-old-*' >"$kept_data/older" && backups >"$kept_data/backups" &&
         sync -f "$kept_data" && mv "$db/etcd" "$kept_data/etcd" && sync "$kept_data" "$db"
+}
+
+put_identity_back() {
+    for name in $identity; do
+        rm -rf "${data:?}/server/$name" || return
+        [ ! -e "$kept_data/$name" ] && [ ! -L "$kept_data/$name" ] || cp -a "$kept_data/$name" "$data/server/" || return
+    done
 }
 
 # forget_reset: removes what a reset has written, and the copies that RKE2 has made for it.
@@ -100,8 +109,11 @@ reset_data() {
     cause='failed to stop etcd'
     hold_rke2 && stop_all || return
     cause="failed to keep the present data in $kept_data"
-    keep_data && rm -rf "$db/etcd" "$db/reset-flag" && mkdir "$db/etcd" || return
-    timeout 600 "$(cat before.program)" server --cluster-reset --server= --etcd-s3=false --cluster-reset-restore-path="$1" >reset.log 2>&1
+    # A reset reads the keys and then rewrites them without a sync, so a power loss can leave files that end the next one.
+    if [ -d "$kept_data/etcd" ]; then put_identity_back; else keep_data; fi || return
+    rm -rf "$db/etcd" "$db/reset-flag" && mkdir "$db/etcd" || return
+    # containerd inherits the mask. With a stricter one, the user etcd of a profile can't enter its container.
+    (umask 022 && timeout 600 "$(cat before.program)" server --cluster-reset --server= --etcd-s3=false --cluster-reset-restore-path="$1") >reset.log 2>&1
     status=$?
     cause="RKE2 has failed to restore the snapshot.$(errors RKE2 <reset.log)"
     [ "$status" = 0 ] && [ -e "$db/reset-flag" ] && [ -s "$db/etcd/member/snap/db" ] || return
@@ -113,11 +125,7 @@ reset_data() {
 # put_data_back: the reverse of keep_data and reset_data.
 put_data_back() {
     [ -d "$kept_data/etcd" ] || return 0
-    hold_rke2 && stop_all && forget_reset && rm -rf "$db/etcd" "$db/reset-flag" || return
-    for name in $identity; do
-        rm -rf "${data:?}/server/$name" || return
-        [ ! -e "$kept_data/$name" ] && [ ! -L "$kept_data/$name" ] || cp -a "$kept_data/$name" "$data/server/" || return
-    done
+    hold_rke2 && stop_all && forget_reset && rm -rf "$db/etcd" "$db/reset-flag" && put_identity_back || return
     sync -f "$kept_data" && mv "$kept_data/etcd" "$db/etcd" && sync "$kept_data" "$db"
 }
 

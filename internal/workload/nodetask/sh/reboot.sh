@@ -18,10 +18,18 @@ booted_since_request() {
     [ $((now - ticks / $(getconf CLK_TCK 2>/dev/null || echo 100))) -lt "$(cat reboot-age)" ]
 }
 
+# is_inhibited: before systemd 257, systemctl lets root override a lock, such as that of a package manager.
+is_inhibited() {
+    timeout 20 busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager BlockInhibited 2>/dev/null |
+        grep -qw shutdown
+}
+inhibited='a program blocks the shutdown: see systemd-inhibit --list'
+
 prepare_reboot() {
     [ -e reboot ] || return 0
     step='note the request for a reboot'
     ! booted_since_request || finish prepare Needless 'The host has booted since the request.'
+    ! is_inhibited || fail "The host can't reboot, because $inhibited."
     boot_id >before.boot-id
     echo "$(cat reboot) $(boot_id)" | place "$last_request" 600
 }
@@ -32,6 +40,7 @@ has_rebooted() { [ "$(boot_id)" != "$(cat before.boot-id)" ]; }
 reboot_host() {
     enter check
     ! has_rebooted || return 0
+    ! is_inhibited || give_up "failed to reboot: $inhibited"
     echo 'rebooting'
     # A soft reboot would keep the kernel.
     output=$(SYSTEMCTL_SKIP_AUTO_SOFT_REBOOT=1 timeout 60 systemctl reboot 2>&1) ||

@@ -32,7 +32,7 @@ set_up() {
 sync() { count_step; }
 journalctl() { :; }
 df() { printf '\n- - - 9999999\n'; }
-timeout() { shift && "$@"; }
+timeout() { shift && TASK=$$ "$@"; } # count_step ends the task, also from a program of the task
 
 # sleep: moves the clock of the host by five seconds. The API server gets the file metrics.SECOND at that second.
 sleep() {
@@ -55,7 +55,7 @@ lose_power() {
     exit 1
 }
 
-# count_step [PID]: with the file unsteady, notes at each step of a switch what a boot would start. The power also fails
+# count_step: with the file unsteady, notes at each step of a switch what a boot would start. The power also fails
 # at the first step of each phase, then at the second, and so on. That ends the task even from a subshell.
 count_step() {
     [ -e "$ROOT/unsteady" ] && [ -e before.release ] && [ ! -e phase.stage ] || return 0
@@ -68,7 +68,7 @@ count_step() {
     [ "$passed" = "$allowed" ] && [ ! -e ../switch.result ] || return 0
     echo $((allowed + 1)) >"$ROOT/losses.$current"
     : >"$ROOT/power-loss.happened"
-    command kill -s KILL "${1:-$$}"
+    command kill -s KILL "${TASK:-$$}"
     exit 1
 }
 
@@ -94,9 +94,12 @@ systemctl() {
 # reboot: the task ends at its next call of systemctl.
 reboot() {
     echo reboot >>"$ROOT/commands"
-    [ ! -e "$ROOT/inhibited" ] || { echo 'Operation inhibited' && return 1; }
+    [ ! -e "$ROOT/masked" ] || { echo 'Unit reboot.target is masked' && return 1; }
     [ -e "$ROOT/ignores-reboot" ] || : >"$ROOT/power-loss.start"
 }
+
+busctl() { echo "s \"$(cat "$ROOT/inhibitors" 2>/dev/null)\""; }
+ps() { :; }
 
 is_held() {
     drop_in=$ROOT/etc/systemd/system/rke2-$SERVICE.service.d/drover-data.conf
@@ -126,10 +129,13 @@ run_etcd() { mkdir -p "$ROOT/proc/9" && printf 'etcd\0--config-file=%s\0' "$DB/e
 # reset FILE: ends with status 0 also after an error, as RKE2 does.
 reset() {
     [ ! -e "$ROOT/proc/9" ] && [ ! -e "$DB/reset-flag" ] || return
+    [ "$(umask)" = 0022 ] || { echo 'level=error msg="etcd: permission denied"' && return; }
+    [ -s "$D/server/tls/identity" ] || { echo 'level=error msg="the key is empty"' && return; }
     mv "$DB/etcd" "$DB/etcd-old-$(date +%s%N)"
     mkdir -p "$DB/etcd/member/snap"
+    : >"$D/server/tls/identity"
+    count_step
     sed -n 's/^data //p' "$1" >"$D/server/tls/identity"
-    count_step "$PPID"
     head -c -32 "$1" >"$DB/etcd/member/snap/db"
     [ ! -e "$ROOT/reset-fails" ] || { echo 'level=error msg="no space for old-s3cret"' && return; }
     run_etcd
