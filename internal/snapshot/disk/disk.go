@@ -11,9 +11,11 @@ import (
 	"slices"
 	"strings"
 
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
@@ -79,7 +81,17 @@ func (o Opener) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (
 		return nil, fmt.Errorf("snapshots on the host need the API of the cluster; without it, restore by hand (%soperate/without-bucket.md#restore-by-hand): %w", model.Manual, err)
 	}
 	client, err := o.Connector.Supervisor(ctx, s, m.Name)
+	client.SnapshotDirectory = directoryOf(cp, m)
 	return &Disk{Machine: m.Name, Node: m.Status.NodeRef.Name, Supervisor: client, Cluster: session.Workload}, err
+}
+
+// directoryOf returns where a server writes its snapshots. A change of the spec may not have reached the server yet.
+func directoryOf(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) string {
+	config, isRecorded := desired.RecordedServerConfig(m)
+	if !isRecorded {
+		config = cp.Spec.ServerConfig
+	}
+	return config.Etcd.BackupConfig.Directory
 }
 
 // List returns the files whose names begin with a prefix.

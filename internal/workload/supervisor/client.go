@@ -34,6 +34,8 @@ type Client struct {
 	CA []byte
 	// Tokens are tried in order until the supervisor accepts one. They are secret.
 	Tokens []string
+	// SnapshotDirectory is etcd-snapshot-dir of the server, empty for the default.
+	SnapshotDirectory string
 	// user is empty for the user of servers.
 	user string
 }

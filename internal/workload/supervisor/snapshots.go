@@ -30,11 +30,14 @@ type Snapshot struct {
 type snapshotRequest struct {
 	Operation string   `json:"operation"`
 	Name      []string `json:"name,omitempty"`
+	// Directory is required for any but the default one: RKE2 ignores its own etcd-snapshot-dir for a request.
+	Directory string `json:"dir,omitempty"`
 	// Retention is always 0. Otherwise a new snapshot deletes older ones whose names begin alike.
 	Retention int `json:"retention"`
 }
 
 func (c Client) askForSnapshots(ctx context.Context, request snapshotRequest, into any) error {
+	request.Directory = c.SnapshotDirectory
 	body, err := json.Marshal(request)
 	if err == nil {
 		body, err = c.send(ctx, http.MethodPost, "/db/snapshot", body)

@@ -58,3 +58,9 @@ func TestSaveAndDeleteSnapshot(t *testing.T) {
 	g.Expect(answering(t, save, `{}`).SaveSnapshot(t.Context(), "a")).Error().To(MatchError(ContainSubstring("has saved no snapshot")))
 	g.Expect(answering(t, `{"operation":"delete","name":["a-n0-1"],"retention":0}`, `{"deleted":["a-n0-1"]}`).DeleteSnapshot(t.Context(), "a-n0-1")).To(Succeed())
 }
+
+func TestRequestsNameTheDirectory(t *testing.T) {
+	c := answering(t, `{"operation":"list","dir":"/backup","retention":0}`, `{}`)
+	c.SnapshotDirectory = "/backup"
+	NewWithT(t).Expect(c.Snapshots(t.Context())).To(BeEmpty())
+}

@@ -2,6 +2,7 @@ package site
 
 import (
 	"context"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -26,7 +27,8 @@ var RestoreLocal = harness.Scenario{
 	Play: playRestoreLocal,
 }
 
-const snapshots = "/var/lib/rancher/rke2/server/db/snapshots/"
+// snapshots is not RKE2's default, which minor-rolls-back uses.
+const snapshots = "/var/lib/rancher/backup/"
 
 type localRestore struct {
 	*changes.InPlace
@@ -38,9 +40,14 @@ type localRestore struct {
 
 func playRestoreLocal(ctx context.Context, r *harness.Run) {
 	c := &localRestore{}
-	c.InPlace, c.server = startSingle(ctx, r, harness.Spec{
-		Name: "local", Version: harness.VersionOld, MaxSurge: 1, BackupConfig: harness.Fields{"scheduleCron": "* * * * *", "retention": "30"},
-	})
+	spec := harness.Spec{
+		Name: "local", Version: harness.VersionOld, MaxSurge: 1,
+		BackupConfig: harness.Fields{"scheduleCron": "* * * * *", "retention": "30", "directory": path.Clean(snapshots)},
+	}
+	if harness.Published { // only these releases run etcd in a container of its own
+		spec.Profile = "etcd"
+	}
+	c.InPlace, c.server = startSingle(ctx, r, spec)
 	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.Contain(w.At) }
 	pods := c.RunWorkerPods(ctx)
 	harness.Require(restores.WriteMarker(ctx, c.Cluster, "before"))
@@ -60,7 +67,7 @@ func playRestoreLocal(ctx context.Context, r *harness.Run) {
 	powerOff(ctx, c.InPlace, c.server)
 	powerOn(ctx, c.InPlace, c.server)
 	c.complete(ctx, order)
-	left := onHost(ctx, c.InPlace, c.server, "ls "+snapshots+" "+snapshots+"..")
+	left := onHost(ctx, c.InPlace, c.server, "ls "+snapshots+" /var/lib/rancher/rke2/server/db")
 	r.Check("host", "keeps the snapshot, and no copy", strings.Contains(left, c.file) && !strings.Contains(left, "drover-kept"), "%s", harness.OneLine(left))
 	c.End(ctx, "Restores without a bucket")
 }
