@@ -46,7 +46,7 @@ func (h *host) Snapshots(context.Context) (out []supervisor.Snapshot, _ error) {
 	entries, err := os.ReadDir(h.dir)
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil {
-			out = append(out, supervisor.Snapshot{Name: e.Name(), Path: filepath.Join(h.dir, e.Name()), Size: info.Size(), Created: info.ModTime()})
+			out = append(out, supervisor.Snapshot{Name: e.Name(), Path: filepath.Join(h.dir, e.Name()), Size: info.Size(), Modified: info.ModTime()})
 		}
 	}
 	return out, err

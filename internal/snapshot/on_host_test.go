@@ -38,7 +38,7 @@ func (h *host) SaveSnapshot(_ context.Context, base string) (string, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	name := fmt.Sprintf("%s-n0-%d", base, time.Now().Unix())
-	h.files = append(h.files, supervisor.Snapshot{Name: name, Path: "/snapshots/" + name, Size: 4, Created: time.Now()})
+	h.files = append(h.files, supervisor.Snapshot{Name: name, Path: "/snapshots/" + name, Size: 4})
 	return name, nil
 }
 

@@ -103,7 +103,7 @@ func (d *Disk) List(ctx context.Context, prefix string) ([]bucket.Object, error)
 	var out []bucket.Object
 	for _, f := range files {
 		if strings.HasPrefix(f.Name, prefix) {
-			out = append(out, bucket.Object{Name: f.Name, Size: f.Size, Modified: f.Created, HostPath: f.Path, Metadata: map[string]string{bucket.NodeName: d.Node}})
+			out = append(out, bucket.Object{Name: f.Name, Size: f.Size, Modified: f.Modified, HostPath: f.Path, Metadata: map[string]string{bucket.NodeName: d.Node}})
 		}
 	}
 	return out, nil

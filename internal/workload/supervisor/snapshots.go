@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -20,10 +21,15 @@ const saveTime = 10 * time.Minute
 type Snapshot struct {
 	Name string
 	// Path is absolute.
-	Path    string
-	Size    int64
-	Created time.Time
+	Path string
+	Size int64
+	// Modified is when the file was written, zero if RKE2 does not say.
+	Modified time.Time
 }
+
+// endsInNumber matches the names for which RKE2 reports the number as the time, even if that is a year of 8 digits
+// (k3s: listLocalSnapshots in pkg/etcd).
+var endsInNumber = regexp.MustCompile(`(^|-)[0-9]+([.]zip)?$`)
 
 // snapshotRequest never names a bucket, so RKE2 uses only its disk (k3s: pkg/etcd/snapshot_handler.go). Without quorum,
 // RKE2 never answers such a request.
@@ -58,7 +64,7 @@ func (c Client) Snapshots(ctx context.Context) ([]Snapshot, error) {
 			} `json:"spec"`
 			Status struct {
 				Size         resource.Quantity `json:"size"`
-				CreationTime time.Time         `json:"creationTime"`
+				CreationTime string            `json:"creationTime"`
 			} `json:"status"`
 		} `json:"items"`
 	}
@@ -67,9 +73,15 @@ func (c Client) Snapshots(ctx context.Context) ([]Snapshot, error) {
 	}
 	var out []Snapshot
 	for _, item := range list.Items {
-		if path, isLocal := strings.CutPrefix(item.Spec.Location, "file://"); isLocal {
-			out = append(out, Snapshot{Name: item.Spec.SnapshotName, Path: path, Size: item.Status.Size.Value(), Created: item.Status.CreationTime})
+		path, isLocal := strings.CutPrefix(item.Spec.Location, "file://")
+		if !isLocal {
+			continue
 		}
+		s := Snapshot{Name: item.Spec.SnapshotName, Path: path, Size: item.Status.Size.Value()}
+		if !endsInNumber.MatchString(s.Name) {
+			s.Modified, _ = time.Parse(time.RFC3339, item.Status.CreationTime)
+		}
+		out = append(out, s)
 	}
 	return out, nil
 }

@@ -46,7 +46,7 @@ func TestSnapshotsAreTheLocalFiles(t *testing.T) {
 	g.Expect(answering(t, list, `{"items":[
 		{"spec":{"snapshotName":"a","location":"file:///db/snapshots/a"},"status":{"size":"2Ki","creationTime":"2026-03-09T09:00:00Z"}},
 		{"spec":{"snapshotName":"b","location":"s3://backups/b"}}]}`).Snapshots(t.Context())).
-		To(Equal([]supervisor.Snapshot{{Name: "a", Path: "/db/snapshots/a", Size: 2048, Created: time.Date(2026, 3, 9, 9, 0, 0, 0, time.UTC)}}))
+		To(Equal([]supervisor.Snapshot{{Name: "a", Path: "/db/snapshots/a", Size: 2048, Modified: time.Date(2026, 3, 9, 9, 0, 0, 0, time.UTC)}}))
 	g.Expect(answering(t, list, "<html>s3cret").Snapshots(t.Context())).Error().To(MatchError("the supervisor returned invalid data for /db/snapshot"))
 }
 
@@ -63,4 +63,11 @@ func TestRequestsNameTheDirectory(t *testing.T) {
 	c := answering(t, `{"operation":"list","dir":"/backup","retention":0}`, `{}`)
 	c.SnapshotDirectory = "/backup"
 	NewWithT(t).Expect(c.Snapshots(t.Context())).To(BeEmpty())
+}
+
+func TestNumberInANameIsNoTimeOfTheFile(t *testing.T) {
+	c := answering(t, `{"operation":"list","retention":0}`, `{"items":[
+		{"spec":{"snapshotName":"restore-a-1959601546838995","location":"file:///a"},"status":{"creationTime":"62099270-12-29T18:49:55Z"}},
+		{"spec":{"snapshotName":"copy-2","location":"file:///b"},"status":{"creationTime":"1970-01-01T00:00:02Z"}}]}`)
+	NewWithT(t).Expect(c.Snapshots(t.Context())).To(Equal([]supervisor.Snapshot{{Name: "restore-a-1959601546838995", Path: "/a"}, {Name: "copy-2", Path: "/b"}}))
 }
