@@ -31,6 +31,7 @@ func playRebootThree(ctx context.Context, r *harness.Run) {
 		r.WaitEvent(ctx, "the first host to go down", timeline.Event{At: began, Kind: timeline.ProgramDown, Object: "kube-apiserver"})
 		lost := hosts.switching(ctx)
 		powerOff(ctx, c, lost)
+		hosts.cut, hosts.cutAt = lost.Name, time.Now()
 		c.CheckWaits(ctx, lost.Name)
 		c.CheckMachines(ctx, "are the same while a host is off", hosts.identities)
 		c.PatchPlane(ctx, harness.HealthTimeout(nil))
@@ -86,6 +87,9 @@ type bootCounter struct {
 	all        []clusterv1.Machine
 	identities map[string]string
 	plugin     func(string) (string, int)
+	// cut is the Machine whose host has lost power in its reboot, at the time cutAt.
+	cut   string
+	cutAt time.Time
 }
 
 const countingUnit = `cat >/etc/systemd/system/count-boots.service <<'UNIT'
@@ -138,6 +142,10 @@ func (b *bootCounter) check(ctx context.Context, want int) {
 	var latest []string
 	for i, m := range b.all {
 		boots := strings.Fields(onHost(ctx, b.InPlace, &b.all[i], "cat /var/boots"))
+		// The power can fail just after the boot has begun. The scenario itself has then caused the next boot.
+		if m.Name == b.cut && len(boots) > 1 && harness.Must(time.Parse(time.RFC3339, boots[0])).Before(b.cutAt) {
+			boots = boots[1:]
+		}
 		b.Run.Check(m.Name, "has booted once for each request", len(boots) == want, "%d boots, %d requests", len(boots), want)
 		latest = append(latest, slices.Max(append(boots, "")))
 	}
