@@ -47,9 +47,13 @@ laboratory: prerequisites $(BIN)/kube $(BIN)/capi-core drover kubectl-drover lab
 .PHONY: build
 build: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository metal3 ## Build everything that scenarios use, except the earlier Drover
 
+# With AS_RELEASED=true, which `make qualify` sets, the same source gives the same binaries in every directory.
+BUILD_PRODUCT = $(if $(AS_RELEASED),GOFLAGS="-buildvcs=false -trimpath '-ldflags=-s -w' $(FOR_COMPILERS)") \
+	$(PROGRESS) "building bin/$@" go build -o $(BIN)/$@ ./cmd/$@
+
 .PHONY: drover
 drover: ## Build the manager
-	@$(PROGRESS) "building bin/drover" go build -o $(BIN)/drover ./cmd/drover
+	@$(BUILD_PRODUCT)
 
 # The commit or tag from which the scenario manager-upgraded starts.
 EARLIER ?= f8f0bc6
@@ -65,7 +69,7 @@ drover-next: drover
 
 .PHONY: kubectl-drover
 kubectl-drover: ## Build the plugin for kubectl
-	@$(PROGRESS) "building bin/kubectl-drover" go build -o $(BIN)/kubectl-drover ./cmd/kubectl-drover
+	@$(BUILD_PRODUCT)
 
 .PHONY: lab
 lab: ## Build only the command bin/lab; to start a lab, run `make laboratory` instead
@@ -76,7 +80,7 @@ $(BIN)/k3s/go.mod: scripts/k3s.sh lab/go.mod $(wildcard lab/k3s/*/*.go lab/k3s/*
 	@$(PROGRESS) "copying the source of k3s" scripts/k3s.sh $(BIN)/k3s
 
 # Go needs the copy for every command in lab.
-generate lab providers repository $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
+generate lab providers repository qualify conformance-program $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
 
 # The heavy parts are built once; they change only with their versions.
 $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.go lab/internal/rke2/*.go lab/internal/ownrelease/*.go)
@@ -161,6 +165,26 @@ test-all: unit short-scenarios ## Run unit tests, tests against a real API serve
 verify: generate tidy lint unit release-test go-install-test ## What must pass before a change is handed in: generated files, linters, unit tests, tests of releases, clean tree
 	@scripts/clean-tree.sh
 
+# Arguments of bin/qualify, such as QUALIFY="--for 2h scenario".
+QUALIFY ?=
+# A directory with the binaries that the repository does not build.
+BROUGHT ?=
+
+.PHONY: qualify
+qualify: ## Run every check that this product has not passed yet, for many hours, and write docs/tested.md (see docs/qualify.md)
+	@$(PROGRESS) "building bin/qualify" go -C lab build -ldflags '-s -w' -o $(BIN)/qualify ./cmd/qualify
+	@set -f && exec $(BIN)/qualify --brought "$(BROUGHT)" $(QUALIFY)
+
+# Flags of govulncheck, such as VULNCHECK="-db file:///srv/vulndb".
+VULNCHECK ?=
+
+.PHONY: vulncheck
+vulncheck: $(BIN)/govulncheck ## Fail if the manager or the plugin calls code with a known vulnerability (needs the network)
+	$(BIN)/govulncheck $(VULNCHECK) ./cmd/...
+
+$(BIN)/govulncheck: tools/vuln/go.mod tools/vuln/go.sum
+	@$(PROGRESS) "building bin/govulncheck" go -C tools/vuln build -o $@ golang.org/x/vuln/cmd/govulncheck
+
 .PHONY: tidy
 tidy: ## Let go.mod name the last commit of api, and tidy go.mod and go.sum
 	scripts/tidy.sh
@@ -178,7 +202,7 @@ generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRD
 	$(BIN)/crd-ref-docs --log-level=ERROR --source-path=api --config=docs/reference/generator.yaml --templates-dir=docs/reference/templates \
 		--renderer=markdown --output-path=docs/reference/api.md
 	go test -vet=off ./cmd/drover ./cmd/kubectl-drover ./test/reference ./test/templates -run '^TestReference$$' -rewrite
-	go -C lab test -vet=off ./internal/scenario -run '^TestReference$$' -rewrite
+	go -C lab test -vet=off ./internal/qualify ./internal/scenario -run '^TestReference$$' -rewrite
 
 $(BIN)/crd-ref-docs: tools/go.mod tools/go.sum
 	@$(PROGRESS) "building bin/crd-ref-docs" go -C tools build -o $@ github.com/elastic/crd-ref-docs
@@ -277,14 +301,17 @@ host-image:
 host-programs:
 	@$(PROGRESS) "compiling the tests of the host" go build -tags host ./test/host/... ./internal/render
 
-# How long each kind is looked at.
+# How long each test runs.
 FUZZTIME ?= 60s
+# Default: all of them. `scripts/fuzz.sh --list` prints the names.
+FUZZ ?=
 
 .PHONY: fuzz
-fuzz: ## Convert arbitrary objects between the API versions and render arbitrary content, for FUZZTIME each
-	go test ./internal/render -run '^$$' -fuzz '^FuzzCloudConfig$$' -fuzztime $(FUZZTIME)
-	go test ./internal/render -run '^$$' -fuzz '^FuzzIgnition$$' -fuzztime $(FUZZTIME)
-	go test ./internal/webhook/conversion -run TestRoundTrip -count=1 -timeout 0 -v -args -fuzz-time $(FUZZTIME)
+fuzz: ## Give arbitrary input to the parsers, the conversion and the renderer, for FUZZTIME each; FUZZ="a b" runs those
+	scripts/fuzz.sh $(FUZZTIME) $(FUZZ)
+
+# The page that gets the table, or empty.
+EXPLORED ?= docs/explored.md
 
 .PHONY: explore
 explore: ## Walk all states of larger control planes than the tests do, and write the table in docs/explored.md
@@ -292,7 +319,7 @@ explore: ## Walk all states of larger control planes than the tests do, and writ
 	go test -vet=off -count=1 ./test/sim/remediations -more-edits=1
 	go test -vet=off -count=1 -timeout 60m ./test/sim/waves -run '^TestWaves$$' -long
 	go test -vet=off -count=1 -timeout 60m ./internal/sim/explorer -run '^TestAnyTwoFaults$$' -pair-servers=2
-	go run ./cmd/kubectl-drover simulate --set --write docs/explored.md
+	go run ./cmd/kubectl-drover simulate --set $(addprefix --write ,$(EXPLORED))
 
 # Default: all of them, as many side by side as processors and memory have room for.
 SCENARIOS ?=
@@ -309,6 +336,10 @@ scenarios: build ## Play all scenarios of the lab (real etcd, API server, kubele
 .PHONY: short-scenarios
 short-scenarios: build ## Play the scenarios that `make test-all` plays
 	SCENARIOS=short $(PLAY) -timeout 60m ./scenarios
+
+.PHONY: lab-commands-test
+lab-commands-test: build
+	$(PLAY) -timeout 60m -skip '^TestScenarios$$' ./scenarios
 
 # Flags of bin/lab soak, such as SOAK="--seed 7 --servers 1".
 SOAK ?=
@@ -335,9 +366,12 @@ compat: build ## Apply the manifests in SAMPLES=DIR, written for any RKE2 provid
 SPECS ?=
 
 .PHONY: conformance
-conformance: laboratory repository ## Run Cluster API's own end-to-end specs in the lab; SPECS="a b" runs those
-	@$(PROGRESS) "building bin/conformance" go -C lab build -ldflags '-s -w' -o $(BIN)/conformance ./conformance
+conformance: laboratory repository conformance-program ## Run Cluster API's own end-to-end specs in the lab; SPECS="a b" runs those
 	$(BIN)/conformance $(SPECS)
+
+.PHONY: conformance-program
+conformance-program:
+	@$(PROGRESS) "building bin/conformance" go -C lab build -ldflags '-s -w' -o $(BIN)/conformance ./conformance
 
 # Flags of bin/bench, such as BENCH="--clusters=200 --compare=drover".
 BENCH ?=

@@ -1,4 +1,4 @@
-# The checks that are too long for CI. See CONTRIBUTING.md.
+# The checks that are too long for CI. See docs/qualify.md.
 name: Nightly
 on:
   schedule:
@@ -9,84 +9,101 @@ permissions:
 concurrency:
   group: nightly-${{ github.ref }}
 jobs:
-  check:
-    name: ${{ matrix.name }}
+  vulnerabilities:
     runs-on: ubuntu-24.04
-    timeout-minutes: 330
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-        - {name: verify, target: verify}
-        - {name: host, target: host-test}
-        - {name: scenarios, target: scenarios}
-        # The log shows the seed and the steps of each soak test.
-        - {name: soak, target: soak, soak: --steps 20}
-        - {name: soak-single, target: soak, soak: --servers 1 --steps 20}
-        - {name: soak-restores, target: soak, soak: --servers 1 --restores}
-        - {name: soak-in-place, target: soak, soak: --in-place}
-        - {name: soak-rotations, target: soak, soak: --rotations}
-        - {name: soak-git, target: soak, soak: --git}
-        - {name: soak-git-single, target: soak, soak: --servers 1 --git}
-        - {name: explore, target: explore}
-        - {name: conformance, target: conformance}
-        - {name: helm-3, target: chart-test, helm: v3.19.0}
-        - {name: helm-4, target: chart-test, helm: v4.2.0}
-        - {name: recipes, target: recipes-test}
-        - {name: e2e, target: e2e}
-    env:
-      RKE2: /var/tmp/rke2
+    timeout-minutes: 30
     steps:
     - uses: actions/checkout@v6
       with:
         persist-credentials: false
-        fetch-depth: 0 # the scenario manager-upgraded builds an earlier commit
     - uses: actions/setup-go@v6
       with:
-        go-version-file: go.mod
-        cache-dependency-path: '**/go.sum'
-    - uses: azure/setup-helm@v4
-      if: matrix.helm
+        go-version: '1.26'
+        check-latest: true
+    - run: make vulncheck
+  qualify:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        # A job ends after six hours.
+        part:
+        - --shard 1/8
+        - --shard 2/8
+        - --shard 3/8
+        - --shard 4/8
+        - --shard 5/8
+        - --shard 6/8
+        - --shard 7/8
+        - --shard 8/8
+        - --search ${{ github.run_number }}00-${{ github.run_number }}09
+    env:
+      BROUGHT: /var/tmp/brought
+    steps:
+    - uses: actions/checkout@v6
       with:
-        version: ${{ matrix.helm }}
+        persist-credentials: false
+        fetch-depth: 0 # checks build earlier commits
+    - uses: actions/setup-go@v6
+      with:
+        go-version: '1.26'
+        check-latest: true
+        cache-dependency-path: '**/go.sum'
     - name: Make room for the labs
       run: |
         sudo rm -rf /usr/local/lib/android /usr/share/dotnet
         sudo sysctl fs.inotify.max_user_instances=512
-    - name: Install what boots a host
-      if: matrix.target == 'host-test'
-      run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring debootstrap systemd-container
-    - name: Install HAProxy
-      if: matrix.target == 'scenarios'
-      run: sudo apt-get update && sudo apt-get install --yes haproxy
-    - name: Download two releases of RKE2
-      if: matrix.target == 'e2e'
+    - name: Install packages
+      run: |
+        sudo apt-get update
+        sudo apt-get install --yes debian-archive-keyring debootstrap haproxy openssh-server prometheus systemd-container
+    - name: Download the published binaries of other projects
       env:
-        RELEASES: v1.36.2+rke2r1 v1.36.3+rke2r1
+        RKE2_VERSIONS: v1.35.7+rke2r1 v1.36.2+rke2r1 v1.36.3+rke2r1
+        HELM_VERSIONS: 3.19.0 4.2.0
+        K0SMOTRON_VERSION: v2.1.0
       run: |
         download() { curl --fail --silent --show-error --location --retry 3 --max-time 900 --create-dirs --output "$@"; }
-        download "$RKE2/install.sh" https://get.rke2.io
-        for version in $RELEASES; do
+        from_image() { mkdir -p "$3" && docker cp "$(docker create "$1"):$2" "$3/" && echo "the image $1" >"$3/ORIGIN"; }
+
+        from_image "$(grep -om1 'ghcr.io/kube-vip/kube-vip:v[0-9.]*' templates/cluster-template-metal3.yaml)" /kube-vip "$BROUGHT/kube-vip"
+        cd "$BROUGHT"
+        from_image "quay.io/k0sproject/k0smotron:$K0SMOTRON_VERSION" /manager k0smotron
+        for file in infrastructure-components.yaml metadata.yaml; do
+          download "k0smotron/$file" "https://github.com/k0sproject/k0smotron/releases/download/$K0SMOTRON_VERSION/$file"
+        done
+        for version in $HELM_VERSIONS; do
+          helm=helm-${version%%.*}
+          download "$helm/helm.tar.gz" "https://get.helm.sh/helm-v$version-linux-amd64.tar.gz"
+          tar --extract --file "$helm/helm.tar.gz" --directory "$helm" --strip-components 1
+          echo "v$version, as published" >"$helm/ORIGIN"
+        done
+        download rke2/install.sh https://get.rke2.io
+        echo "$RKE2_VERSIONS, as published" >rke2/ORIGIN
+        for version in $RKE2_VERSIONS; do
           for file in rke2.linux-amd64.tar.gz rke2-images.linux-amd64.tar.zst sha256sum-amd64.txt; do
-            download "$RKE2/$version/$file" "https://github.com/rancher/rke2/releases/download/${version/+/%2B}/$file"
+            download "rke2/$version/$file" "https://github.com/rancher/rke2/releases/download/${version/+/%2B}/$file"
           done
-          (cd "$RKE2/$version" && sha256sum --check --ignore-missing sha256sum-amd64.txt)
+          (cd "rke2/$version" && sha256sum --check --ignore-missing sha256sum-amd64.txt)
         done
     # Ubuntu 24.04 does not let unprivileged users create the namespaces of the lab.
-    - name: make ${{ matrix.target }}
-      timeout-minutes: 300 # leaves time for the logs
+    - name: make qualify
+      timeout-minutes: 320 # leaves time for the logs
       env:
-        TARGET: ${{ matrix.target }}
-        SOAK: ${{ matrix.soak }}
-      run: sudo --preserve-env env "PATH=$PATH" make "$TARGET"
-    - name: Collect the logs
-      if: failure()
+        QUALIFY: --again ${{ matrix.part }}
+      run: sudo --preserve-env env "PATH=$PATH" make qualify
+    # A flaky check fails no job, but leaves its logs too.
+    - name: Collect the result and the logs
+      if: always()
       run: |
-        sudo find /tmp -path '/tmp/lab-*' -type f \( -name '*.log' -o -name '*.ndjson' \) -print0 |
-          sudo tar --create --gzip --null --files-from=- --file="$RUNNER_TEMP/logs.tar.gz"
+        {
+          sudo find /tmp -path '/tmp/lab-*' -type f \( -name '*.log' -o -name '*.ndjson' -o -name '*.jsonl' \) -print0
+          git ls-files -z --others --exclude-standard # inputs that have failed a fuzz test
+        } | sudo tar --create --gzip --file="$RUNNER_TEMP/logs.tar.gz" docs/tested.json bin/qualification --null --files-from=-
     - uses: actions/upload-artifact@v6
-      if: failure()
+      if: always()
       with:
-        name: logs-${{ matrix.name }}
+        name: qualification-${{ strategy.job-index }}
         path: ${{ runner.temp }}/logs.tar.gz
         retention-days: 14

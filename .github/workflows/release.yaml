@@ -19,11 +19,15 @@ jobs:
     - uses: actions/checkout@v6
       with:
         persist-credentials: false
+    - name: Find the Go that has compiled the tested product
+      id: tested
+      run: echo "go=$(jq --raw-output .product.go docs/tested.json)" >>"$GITHUB_OUTPUT"
     - uses: actions/setup-go@v6
       with:
-        go-version-file: go.mod
-        check-latest: true
+        go-version: ${{ steps.tested.outputs.go }}
         cache: false
+    - run: make qualify QUALIFY=--verify
+    - run: make vulncheck
     - name: Name the image
       run: echo "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
     - name: Build

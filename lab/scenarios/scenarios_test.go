@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,8 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/sys/unix"
-
+	"github.com/drover-project/drover/lab/internal/capacity"
 	"github.com/drover-project/drover/lab/internal/scenario"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/test/need"
@@ -126,38 +124,12 @@ func printTable(t *testing.T, file string) {
 	}
 }
 
-// memoryEach is what a lab takes at its peak, in bytes; 3.6 GiB were seen.
-const memoryEach = 4 << 30
-
-// watchesEach are the inotify instances of a lab at its peak: 17 for each of four servers. Linux lets a user have 128
-// of them unless told otherwise, and whoever gets none does not notice what changes: a kubelet its static pods, a machine
-// the word of its bootstrap.
-const watchesEach = 80
-
-// watchesFile holds how many inotify instances a user may have.
-const watchesFile = "/proc/sys/fs/inotify/max_user_instances"
-
-// roomHere is how many labs this computer has room for. Each keeps a processor busy most of the time.
-func roomHere() int {
-	room := runtime.NumCPU()
-	if text, err := os.ReadFile(watchesFile); err == nil {
-		if most, err := strconv.Atoi(strings.TrimSpace(string(text))); err == nil {
-			room = min(room, most/watchesEach)
-		}
-	}
-	var info unix.Sysinfo_t
-	if unix.Sysinfo(&info) == nil {
-		room = min(room, int(info.Totalram*uint64(info.Unit)/memoryEach))
-	}
-	return max(room, 1)
-}
-
 // atOnce returns how many scenarios may run at a time.
 func atOnce(t *testing.T) int {
 	t.Helper()
 	text := setting("SCENARIOS_AT_ONCE")
 	if text == "" {
-		return roomHere()
+		return capacity.Labs()
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {

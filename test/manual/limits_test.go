@@ -65,7 +65,7 @@ func TestLongPartsAreFound(t *testing.T) {
 
 func TestReleasesAreNamedByCommitsOnOnePage(t *testing.T) {
 	commit := regexp.MustCompile(`\b(08b6d64|f8f0bc6|dd61ac4|7bd024d)`)
-	withFigures := []string{"performance.md", "explored.md"}
+	withFigures := []string{"performance.md", "explored.md", "tested.md"}
 	for _, p := range append(allPages(t), page{path: "README", text: read(t, "README.md")}, page{path: "CHANGELOG", text: read(t, "CHANGELOG.md")}) {
 		if p.path != "early-builds.md" && !slices.Contains(withFigures, p.path) && commit.MatchString(p.text) {
 			t.Errorf("%s names the commit %s; link to early-builds.md instead", p.path, commit.FindString(p.text))

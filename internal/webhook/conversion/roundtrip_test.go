@@ -120,6 +120,7 @@ func (k kind[H, S, hub, spoke]) check(t *testing.T, fill func(any)) {
 func fuzz[H, S any, hub object[H], spoke object[S]](t *testing.T, k kind[H, S, hub, spoke]) {
 	first, enough := *seed, func(done uint64) bool { return done >= *seeds }
 	if *fuzztime > 0 {
+		t.Parallel() // all kinds share the time
 		if first == 0 {
 			first = rand.Uint64()
 		}

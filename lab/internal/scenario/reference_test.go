@@ -63,7 +63,7 @@ func scenariosPage() string {
 		}
 		fmt.Fprintf(&rows, "| `%s` | %s | %s | %s |\n", s.Name, isShort, strings.Join(needs(s), "; "), s.Purpose)
 	}
-	return fmt.Sprintf(pageFormat, asCode(short), asCode(onReleases()), asCode(onComponents), rows.String())
+	return fmt.Sprintf(pageFormat, asCode(short), asCode(namesOnReleases()), asCode(onComponents), rows.String())
 }
 
 // needs returns what the user must install or bring for a scenario.

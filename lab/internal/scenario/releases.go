@@ -21,16 +21,20 @@ const (
 	ReleasesUsage = "directory with published releases of RKE2, which the machines run instead of the lab's RKE2"
 )
 
-// onReleases returns the names of the scenarios that can be started with published releases of RKE2. Some of the others
+// OnReleases returns the scenarios that can be started with published releases of RKE2. Some of the others
 // need the lab's own container runtime or RKE2.
-func onReleases() []string {
-	var names []string
+func OnReleases() []harness.Scenario {
 	onBoth := []harness.Scenario{
 		rollout.FoundingBug, rollout.Scale313, rollout.SingleServerReplace, scripted.HostKilledDraining,
 		inplace.Single, inplace.BadFlag, inplace.PatchThree,
 		site.MinorRollsBack, site.RestoreLocal, site.RebootSingle, site.WorkerCertificates,
 	}
-	for _, s := range slices.Concat(onBoth, onlyOnReleases) {
+	return slices.Concat(onBoth, onlyOnReleases)
+}
+
+func namesOnReleases() []string {
+	var names []string
+	for _, s := range OnReleases() {
 		names = append(names, s.Name)
 	}
 	return names
@@ -55,32 +59,51 @@ func findUpgrades(versions []string) (patch, minor harness.Upgrade) {
 	return patch, minor
 }
 
+// Upgrades are the steps between the releases in a directory.
+type Upgrades struct {
+	Patch, Minor harness.Upgrade
+	// NoMinor is why Minor is missing, or nil.
+	NoMinor error
+}
+
+// ReadUpgrades returns the steps between the releases in a directory.
+func ReadUpgrades(dir string) (u Upgrades, err error) {
+	versions, err := release.Find(dir)
+	if err != nil {
+		return u, err
+	}
+	has := dir + " contains only " + strings.Join(versions, ", ")
+	u.Patch, u.Minor = findUpgrades(versions)
+	if u.Patch == (harness.Upgrade{}) {
+		return u, fmt.Errorf("%s: scenarios need two releases of the same minor version", has)
+	}
+	if u.Minor == (harness.Upgrade{}) {
+		u.NoMinor = fmt.Errorf("not played, because %s: add a release of the previous or the next minor version", has)
+	}
+	return u, nil
+}
+
 // useReleases makes scenarios run the releases in a directory, "" for none. Of all scenarios, those remain that can.
 func useReleases(dir string, scenarios []harness.Scenario, all bool) ([]harness.Scenario, error) {
 	if dir == "" {
 		return withoutReleases(scenarios, all)
 	}
-	versions, err := release.Find(dir)
+	u, err := ReadUpgrades(dir)
 	if err != nil {
 		return nil, err
 	}
-	has := dir + " contains only " + strings.Join(versions, ", ")
-	patch, minor := findUpgrades(versions)
-	if patch == (harness.Upgrade{}) {
-		return nil, fmt.Errorf("%s: scenarios need two releases of the same minor version", has)
-	}
-	harness.VersionOld, harness.VersionNew, harness.MinorUpgrade, harness.Published = patch.From, patch.To, minor, true
+	harness.VersionOld, harness.VersionNew, harness.MinorUpgrade, harness.Published = u.Patch.From, u.Patch.To, u.Minor, true
 	var out []harness.Scenario
 	for _, s := range scenarios {
 		s.Setup.Releases = dir
-		if s.MinorUpgrade && minor == (harness.Upgrade{}) {
-			s.Lacks = fmt.Errorf("not played, because %s: add a release of the previous or the next minor version", has)
+		if s.MinorUpgrade {
+			s.Lacks = u.NoMinor
 		}
 		switch {
-		case slices.Contains(onReleases(), s.Name):
+		case slices.Contains(namesOnReleases(), s.Name):
 			out = append(out, s)
 		case !all:
-			return nil, fmt.Errorf("scenario %s does not run on published releases, only %s", s.Name, strings.Join(onReleases(), ", "))
+			return nil, fmt.Errorf("scenario %s does not run on published releases, only %s", s.Name, strings.Join(namesOnReleases(), ", "))
 		}
 	}
 	return out, nil

@@ -24,6 +24,8 @@ type Scenario struct {
 	Purpose string
 	// Short is true if `make test-all` runs the scenario. These are the shortest scenarios for each kind of event.
 	Short bool
+	// Large is true if the clusters have four or more servers, besides replacements. `make qualify` leaves room for that.
+	Large bool
 	// Programs are the programs of the computer that the scenario needs, with their packages in Debian.
 	Programs map[string]string
 	// Image is an image whose program the user must bring with --image, empty for none.

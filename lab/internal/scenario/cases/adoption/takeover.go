@@ -29,6 +29,7 @@ var Takeover = harness.Scenario{
 		"minutes nothing is replaced or rewritten. An upgrade follows. Without --components, a fake CAPRKE2 0.25 creates the " +
 		"clusters.",
 	Setup: harness.Setup{ProviderLater: true},
+	Large: true,
 	Play:  playTakeover,
 }
 

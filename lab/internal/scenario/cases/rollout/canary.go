@@ -28,6 +28,7 @@ var CanaryStopsFleet = harness.Scenario{
 	Purpose: "Six clusters in three waves get a change that breaks a workload, and later one whose new pods never become ready. Only the " +
 		"first wave gets them, also after a killed manager, a rollback of that wave and a further commit. A good change reaches all.",
 	Setup: harness.Setup{ProviderLater: true},
+	Large: true,
 	Play:  playCanaryStopsFleet,
 }
 

@@ -23,6 +23,7 @@ var FleetHalts = harness.Scenario{
 		"The change reaches the two with the lowest order, also after Drover is killed, and the plugin and the conditions show " +
 		"both. The revert heals both, and a good change reaches all.",
 	Setup: harness.Setup{ProviderLater: true},
+	Large: true,
 	Play:  playFleetHalts,
 }
 

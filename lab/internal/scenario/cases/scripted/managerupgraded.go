@@ -16,6 +16,7 @@ var ManagerUpgraded = harness.Scenario{
 	Purpose: "An earlier build of Drover is upgraded during an upgrade of a cluster. The new build continues the upgrade, replaces no " +
 		"server twice, and replaces nothing in a second cluster of a ClusterClass.",
 	Setup: harness.Setup{Provider: earlierProvider},
+	Large: true,
 	Play:  playManagerUpgraded,
 }
 

@@ -1,0 +1,125 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/lab/internal/qualify"
+	"github.com/drover-project/drover/lab/internal/qualify/catalog"
+)
+
+func (o *options) run(ctx context.Context, patterns []string, out io.Writer) error {
+	brought, err := catalog.ReadBrought(o.brought)
+	if err != nil {
+		return err
+	}
+	if err := enterCheckout(); err != nil {
+		return err
+	}
+	all, chosen, err := o.checks(ctx, brought, patterns)
+	if err != nil {
+		return err
+	}
+	if !o.list && !o.verify {
+		return o.qualify(ctx, all, chosen, out)
+	}
+	result, err := o.load(ctx, buildProduct, all, out)
+	if err != nil {
+		return err
+	}
+	return o.conclude(result.Of(chosen), out)
+}
+
+// checks returns the checks of the result, and those of this run.
+func (o *options) checks(ctx context.Context, brought catalog.Brought, patterns []string) (all, chosen []qualify.Check, err error) {
+	if o.search != "" {
+		all, err = catalog.Search(brought, o.search)
+	} else {
+		all, err = catalog.All(ctx, brought)
+	}
+	if err == nil {
+		chosen, err = qualify.Select(all, patterns)
+	}
+	if err == nil && o.shard != "" {
+		chosen, err = qualify.Shard(chosen, o.shard)
+	}
+	return all, chosen, err
+}
+
+func (o *options) resultFile() string {
+	if o.search != "" {
+		return filepath.Join(workDir, "search-"+o.search+".json")
+	}
+	return qualify.ResultFile
+}
+
+// load builds the product, and returns what the stored result says about it.
+func (o *options) load(ctx context.Context, command string, all []qualify.Check, out io.Writer) (*qualify.Result, error) {
+	stored, err := qualify.Read(o.resultFile())
+	if err != nil {
+		return nil, err
+	}
+	product, err := build(ctx, command, os.Stderr)
+	if err != nil {
+		return nil, err
+	}
+	if len(stored.Records) > 0 && stored.Product != product {
+		_, _ = fmt.Fprintf(out, "%s is void for this product, which differs in: %s.\n", o.resultFile(), product.Differences(stored.Product))
+	}
+	commit, err := qualify.Commit(ctx)
+	return stored.For(product, commit, all), err
+}
+
+func (o *options) qualify(ctx context.Context, all, chosen []qualify.Check, out io.Writer) error {
+	run := qualify.Run{Room: o.atOnce, Again: o.again, Out: out}
+	if o.limit > 0 {
+		run.Until = time.Now().Add(o.limit)
+	}
+	lock, err := lockCheckout()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = lock.Close() }()
+	if run.Logs, err = filepath.Abs(workDir); err != nil {
+		return err
+	}
+	if run.Result, err = o.load(ctx, buildAll, all, out); err != nil {
+		return err
+	}
+	run.Unchanged = func(ctx context.Context) error { return checkUnchanged(ctx, run.Result.Product) }
+	run.Save = run.Result.Publish
+	if o.search != "" {
+		run.Save = func() error { return run.Result.Write(o.resultFile()) }
+	}
+	if err := run.Do(ctx, chosen); err != nil {
+		return err
+	}
+	return o.conclude(run.Result.Of(chosen), out)
+}
+
+// conclude prints a result, and returns an error if the command must fail for it.
+func (o *options) conclude(result *qualify.Result, out io.Writer) error {
+	shown := result.Records
+	if !o.list {
+		shown = slices.DeleteFunc(result.Having(qualify.Flaky, qualify.Failed, qualify.NotRun), (*qualify.Record).IsPending)
+	}
+	qualify.Table(out, shown)
+	_, _ = fmt.Fprintln(out, result.Totals())
+	switch {
+	case o.list:
+		return nil
+	case len(result.Having(qualify.Failed)) > 0:
+		return errors.New("checks have failed")
+	case slices.ContainsFunc(result.Records, (*qualify.Record).IsPending):
+		return errors.New("checks remain; `make qualify` runs them")
+	case o.verify && len(result.Having(qualify.NotRun)) > 0:
+		return errors.New("checks have not run; bring what they need, and run `make qualify`")
+	}
+	return nil
+}

@@ -1,0 +1,180 @@
+package qualify
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+)
+
+const stored = "result.json"
+
+var product = Product{Manager: "m", Plugin: "p", Manifests: "y"}
+
+// check returns a check that notes its name in the file "ran".
+func check(name, command string) Check {
+	return Check{Name: "test/" + name, Command: "echo " + name + " >>ran; " + command, Size: 1, Estimate: time.Hour}
+}
+
+// ran returns the names of the checks since the last call.
+func ran() []string {
+	text, _ := os.ReadFile("ran")
+	_ = os.Remove("ran")
+	return strings.Fields(string(text))
+}
+
+func read(t *testing.T) *Result {
+	t.Helper()
+	r, err := Read(stored)
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	return r
+}
+
+func outcomes(t *testing.T) (all []Outcome) {
+	for _, r := range read(t).Records {
+		all = append(all, r.Outcome())
+	}
+	return all
+}
+
+// newRun continues the stored result, as a new process would.
+func newRun(t *testing.T, p Product, checks []Check) *Run {
+	result := read(t).For(p, "c", checks)
+	return &Run{
+		Result: result, Room: 1, Logs: t.TempDir(), Out: &strings.Builder{},
+		Unchanged: func(context.Context) error { return nil }, Save: func() error { return result.Write(stored) },
+	}
+}
+
+func play(t *testing.T, p Product, checks ...Check) []string {
+	t.Helper()
+	NewWithT(t).Expect(newRun(t, p, checks).Do(t.Context(), checks)).To(Succeed())
+	return ran()
+}
+
+func inEmptyDir(t *testing.T) *WithT {
+	t.Chdir(t.TempDir())
+	return NewWithT(t)
+}
+
+func TestOutcomes(t *testing.T) {
+	g := inEmptyDir(t)
+	lacking := check("lacks", "true")
+	lacking.Lacks = []string{"root"}
+	checks := []Check{
+		check("fails", `echo x >"$SKIPPED"; false; true`), check("flaky", "! mkdir once"), check("passes", "true"),
+		check("skips", `echo "TestA needs helm" >"$SKIPPED"`), lacking,
+	}
+	g.Expect(play(t, product, checks...)).To(HaveExactElements("fails", "flaky", "passes", "skips", "fails", "flaky"))
+	g.Expect(outcomes(t)).To(HaveExactElements(Failed, Flaky, Passed, NotRun, NotRun))
+	g.Expect(read(t).Record("test/skips").Why()).To(Equal("Passed only in part: TestA needs helm."))
+	g.Expect(read(t).Record("test/lacks").Why()).To(Equal("Needs root."))
+
+	checks[4].Lacks = nil
+	g.Expect(play(t, product, checks...)).To(HaveExactElements("lacks", "fails", "skips"), "what has had no turn comes first")
+	g.Expect(outcomes(t)).To(HaveExactElements(Failed, Flaky, Passed, NotRun, Passed))
+}
+
+func TestAgainKeepsFailures(t *testing.T) {
+	g := inEmptyDir(t)
+	checks := []Check{check("flaky", "! mkdir once"), check("breaks", "mkdir twice")}
+	play(t, product, checks...)
+	run := newRun(t, product, checks)
+	run.Again = true
+	g.Expect(run.Do(t.Context(), checks)).To(Succeed())
+	g.Expect(outcomes(t)).To(HaveExactElements(Flaky, Failed))
+}
+
+func TestWhatVoidsAPass(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*Product, *Check)
+		runs   int
+	}{
+		"nothing":               {func(*Product, *Check) {}, 0},
+		"a binary is gone":      {func(_ *Product, c *Check) { c.With, c.Lacks = nil, []string{"rke2"} }, 0},
+		"the manager":           {func(p *Product, _ *Check) { p.Manager = "2" }, 1},
+		"the plugin":            {func(p *Product, _ *Check) { p.Plugin = "2" }, 1},
+		"the manifests":         {func(p *Product, _ *Check) { p.Manifests = "2" }, 1},
+		"the command":           {func(_ *Product, c *Check) { c.Command += " --more" }, 1},
+		"another user's binary": {func(_ *Product, c *Check) { c.With = []string{"rke2: 2"} }, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := inEmptyDir(t)
+			p, c := product, check("a", "true")
+			c.With = []string{"rke2: 1"}
+			play(t, p, c)
+			test.change(&p, &c)
+			g.Expect(play(t, p, c)).To(HaveLen(test.runs))
+			g.Expect(outcomes(t)).To(HaveExactElements(Passed))
+		})
+	}
+}
+
+func TestAnInterruptionIsNoAttempt(t *testing.T) {
+	g := inEmptyDir(t)
+	// A process below the shell must get the signal too, and time to clean up.
+	checks := []Check{check("a", "true"), check("b", `[ -e began ] || sh -c 'trap "sleep 0.2; touch cleaned; exit" TERM; touch began; while :; do sleep 0.1; done'; true`), check("c", "true")}
+	ctx, interrupt := context.WithCancel(t.Context())
+	ended, run := make(chan error), newRun(t, product, checks)
+	go func() { ended <- run.Do(ctx, checks) }()
+	g.Eventually("began").WithTimeout(3 * time.Minute).Should(BeAnExistingFile())
+	interrupt()
+	g.Expect(<-ended).To(MatchError(ErrInterrupted))
+	g.Expect("cleaned").To(BeAnExistingFile())
+	g.Expect(ran()).To(HaveExactElements("a", "b"))
+
+	g.Expect(play(t, product, checks...)).To(HaveExactElements("b", "c"))
+	g.Expect(outcomes(t)).To(HaveExactElements(Passed, Passed, Passed))
+}
+
+func TestAChangeDuringACheckEndsTheRun(t *testing.T) {
+	g := inEmptyDir(t)
+	checks, changed := []Check{check("a", "true"), check("b", "true")}, errors.New("changed")
+	run := newRun(t, product, checks)
+	run.Unchanged = func(context.Context) error { return changed }
+	g.Expect(run.Do(t.Context(), checks)).To(MatchError(changed))
+	g.Expect(outcomes(t)).To(HaveExactElements(NotRun, NotRun))
+}
+
+func TestRoomAndTimeLeft(t *testing.T) {
+	g := inEmptyDir(t)
+	checks := []Check{check("a", "true"), check("b", "true"), check("alone", "true"), check("c", "true"), check("long", "true")}
+	checks[2].Size, checks[4].Estimate = Alone, 100*time.Hour
+	run, out := newRun(t, product, checks), &strings.Builder{}
+	run.Room, run.Out, run.Until = 2, out, time.Now().Add(50*time.Hour)
+	g.Expect(run.timeLeft(time.Now())).To(BeZero())
+	g.Expect(run.Do(t.Context(), checks)).To(Succeed())
+	g.Expect(out.String()).To(MatchRegexp(`^\[0/4, 2h\d\dm left\] begins  test/a\n.*begins  test/b\n(.*passed.*\n){2}.*begins  test/alone\n.*passed.*\n.*begins  test/c\n\[4/4, 0h00m left\] passed.*\n$`))
+	g.Expect(read(t).Record("test/long").IsPending()).To(BeTrue())
+
+	now := time.Now()
+	run.Result = read(t).For(Product{}, "", checks)
+	for _, r := range run.Result.Records {
+		r.Seconds = 600
+	}
+	run.queue, run.running = checks[1:3], map[string]started{"a": {checks[0], now.Add(-4 * time.Minute)}}
+	g.Expect(run.timeLeft(now)).To(Equal((6+10)*time.Minute/2 + 10*time.Minute))
+}
+
+func TestACauseStaysWithItsProduct(t *testing.T) {
+	g := inEmptyDir(t)
+	fails := check("a", "false")
+	edits := check("b", `sed -i 's/^ *"name": "test.a",/& "cause": "A race.",/' `+stored)
+	play(t, product, fails, edits)
+	g.Expect(read(t).Record("test/a").Why()).To(Equal("A race."))
+	play(t, Product{Manager: "2"}, fails)
+	g.Expect(read(t).Record("test/a").Why()).To(Equal("The cause is not known."))
+}
+
+func TestADamagedResultIsNotReplaced(t *testing.T) {
+	g := inEmptyDir(t)
+	for _, text := range []string{`{"checks": [`, `{"checks": [null]}`, `{"checks": [{"casue": "x"}]}`} {
+		g.Expect(os.WriteFile(stored, []byte(text), 0o600)).To(Succeed())
+		g.Expect(new(Result).Write(stored)).To(MatchError(ContainSubstring("failed to read " + stored)))
+		g.Expect(os.ReadFile(stored)).To(BeEquivalentTo(text))
+	}
+}

@@ -1,0 +1,62 @@
+package qualify
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+)
+
+// Of returns the part of a result that is about some checks.
+func (r *Result) Of(checks []Check) *Result {
+	part := &Result{Product: r.Product, Commit: r.Commit}
+	for _, c := range checks {
+		part.Records = append(part.Records, r.Record(c.Name))
+	}
+	return part
+}
+
+// Having returns the records with one of these outcomes.
+func (r *Result) Having(outcomes ...Outcome) []*Record {
+	return slices.DeleteFunc(slices.Clone(r.Records), func(record *Record) bool { return !slices.Contains(outcomes, record.Outcome()) })
+}
+
+// Totals returns the number of checks with each outcome, as text.
+func (r *Result) Totals() string {
+	var parts []string
+	for _, o := range []Outcome{Passed, Flaky, Failed, NotRun} {
+		parts = append(parts, fmt.Sprintf("%d %s", len(r.Having(o)), o))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// IsPending reports whether a check could run, and has not had its turn.
+func (r *Record) IsPending() bool {
+	return r.Outcome() == NotRun && len(r.Lacks) == 0 && len(r.Skipped) == 0
+}
+
+// Why explains an outcome other than a pass.
+func (r *Record) Why() string {
+	switch {
+	case r.Outcome() == Passed:
+		return ""
+	case r.Outcome() != NotRun:
+		return cmp.Or(r.Cause, "The cause is not known.")
+	case len(r.Lacks) > 0:
+		return "Needs " + strings.Join(r.Lacks, ", ") + "."
+	case len(r.Skipped) > 0:
+		return "Passed only in part: " + strings.Join(r.Skipped, "; ") + "."
+	}
+	return "No run has come this far."
+}
+
+// Table prints one row for each record.
+func Table(out io.Writer, records []*Record) {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	for _, r := range records {
+		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\n", r.Name, r.Outcome(), r.Why())
+	}
+	_ = w.Flush()
+}
