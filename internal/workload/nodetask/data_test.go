@@ -19,6 +19,9 @@ const (
 	onlyEtcd  = "data/server/db/etcd"
 	// A start is noted as the data, the identity and the setting debug.
 	presentStart = "present/present/false"
+	// withoutPS leaves a host all other programs of the workstation.
+	withoutPS = `mkdir path; (IFS=:; for d in $PATH; do ln -s "$d"/* path 2>/dev/null || true; done); rm -f path/ps
+		echo 'unset -f ps; PATH=$ROOT/path' >>host.sh`
 )
 
 // snapshotOf returns a file with a checksum and the key of a token. Its head is that of an etcd without a compaction.
@@ -75,6 +78,7 @@ func TestRestoreIsBlockedBeforeAnyChange(t *testing.T) {
 		"a rotated token":    {events: "echo " + newToken + " >data/server/token", want: "does not open the snapshot"},
 		"a wrong token":      {events: ":", token: newToken, want: "does not open the snapshot"},
 		"no way to end etcd": {events: "rm bin/rke2-killall.sh", want: "can't stop etcd"},
+		"no ps":              {events: withoutPS, want: "The command ps is missing"},
 		"another runtime":    {events: "echo 'container-runtime-endpoint: /run/crio.sock' >>etc/rancher/rke2/config.yaml", want: "can't stop etcd"},
 		"a log elsewhere":    {events: "echo 'wal-dir: /wal' >data/server/db/etcd/config", want: "wal-dir"},
 		"a link":             {events: "mv data/server/db/etcd disk; ln -s $ROOT/disk data/server/db/etcd", want: "a mount point or a link"},
