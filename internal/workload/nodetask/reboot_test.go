@@ -67,3 +67,18 @@ func TestHostDoesNotRebootAgainstALock(t *testing.T) {
 	h.doSwitch(Failed, "failed to reboot: a program blocks the shutdown")
 	h.want("test ! -e commands", "")
 }
+
+func TestOnlyAHostWithoutLogindNeedsNoAnswerAboutLocks(t *testing.T) {
+	t.Parallel()
+	// The empty state is a systemd that does not answer either.
+	for _, state := range []string{"active", "activating", "failed", ""} {
+		h := newFakeHost(t, "agent")
+		h.write("/logind", state)
+		h.prepare("a", h.reboot("first", time.Second), Blocked, "logind does not report")
+		h.write("/logind", "inactive")
+		h.prepare("b", h.reboot("first", time.Second), Succeeded)
+		h.write("/logind", state)
+		h.doSwitch(Failed, "failed to reboot: logind does not report")
+		h.want("test ! -e commands", "")
+	}
+}

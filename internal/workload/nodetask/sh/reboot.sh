@@ -18,12 +18,20 @@ booted_since_request() {
     [ $((now - ticks / $(getconf CLK_TCK 2>/dev/null || echo 100))) -lt "$(cat reboot-age)" ]
 }
 
-# is_inhibited: before systemd 257, systemctl lets root override a lock, such as that of a package manager.
+# is_inhibited: sets $inhibited to the reason. Before systemd 257, root overrides a lock, such as that of a package
+# manager (systemd: NEWS, "CHANGES WITH 257").
 is_inhibited() {
-    timeout 20 busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager BlockInhibited 2>/dev/null |
-        grep -qw shutdown
+    if locks=$(timeout 20 busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager BlockInhibited 2>/dev/null); then
+        inhibited='a program blocks the shutdown: see systemd-inhibit --list'
+        echo "$locks" | grep -qw shutdown
+    else
+        inhibited='logind does not report whether a program blocks the shutdown: see systemctl status systemd-logind'
+        ! lacks_logind
+    fi
 }
-inhibited='a program blocks the shutdown: see systemd-inhibit --list'
+
+# lacks_logind: needs an answer of systemd. A unit that is missing or masked is inactive, and one that has failed is not.
+lacks_logind() { [ "$(timeout 20 systemctl is-active systemd-logind 2>/dev/null)" = inactive ]; }
 
 prepare_reboot() {
     [ -e reboot ] || return 0

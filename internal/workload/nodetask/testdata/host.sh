@@ -87,6 +87,7 @@ systemctl() {
     start*) lose_power start && { [ -e "$ROOT/active" ] || start || true; } ;;
     daemon-reload) count_step ;;
     reboot) reboot ;;
+    'is-active systemd-logind') cat "$ROOT/logind" && grep -qx active "$ROOT/logind" ;;
     is-active*) lose_power check && [ -e "$ROOT/active" ] ;;
     esac
 }
@@ -98,7 +99,8 @@ reboot() {
     [ -e "$ROOT/ignores-reboot" ] || : >"$ROOT/power-loss.start"
 }
 
-busctl() { echo "s \"$(cat "$ROOT/inhibitors" 2>/dev/null)\""; }
+# busctl: gets no answer if the file logind has a state of that unit.
+busctl() { [ ! -e "$ROOT/logind" ] && echo "s \"$(cat "$ROOT/inhibitors" 2>/dev/null)\""; }
 ps() { :; }
 
 is_held() {
