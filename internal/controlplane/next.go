@@ -22,8 +22,10 @@ const (
 	// has a shorter one.
 	recheckInterval = time.Minute
 	// unreachableInterval is the shortest interval while the workload cluster is
-	// unreachable. The ClusterCache reports when the connection is restored.
+	// unreachable. A new connection or a probe that succeeds again triggers an observation.
 	unreachableInterval = 15 * time.Second
+	// secondTry is the interval after a failed observation if the outage may be over already.
+	secondTry = time.Second
 	// outageQueueInterval is the minimum interval between two observations of any unreachable
 	// clusters. A network failure makes hundreds of clusters unreachable at once. Their new
 	// conditions would otherwise occupy all workers and the management cluster for a minute.
@@ -53,6 +55,8 @@ type situation struct {
 	// observation, the fields below afterwards.
 	run        *run
 	conditions []metav1.Condition
+	// outageMayBeOver is true if the observation has failed, and the next one may well succeed.
+	outageMayBeOver bool
 	// unpublished is the time until postponed details of the status are due, zero for none.
 	unpublished time.Duration
 	// verdictDue is the time until the verdict changes by itself, zero for never.
@@ -90,7 +94,7 @@ func next(s situation) schedule {
 			out.queueEnd = queuedUntil.Add(outageQueueInterval)
 		}
 		if queuedUntil.After(s.now) {
-			// The ClusterCache does not report that a probe succeeds again.
+			// Nothing reports the end of an outage that no observation has found.
 			out.after = min(queuedUntil.Sub(s.now), unreachableInterval)
 			out.queuedUntil = queuedUntil
 		}
@@ -123,6 +127,9 @@ func interval(s situation) time.Duration {
 	}
 	if isUnreachable(run.observation) {
 		after = max(after, unreachableInterval)
+	}
+	if s.outageMayBeOver {
+		sooner(secondTry)
 	}
 	for _, m := range run.observation.Machines {
 		if !m.OutdatedAt.IsZero() {

@@ -180,7 +180,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	if !run.observed {
 		return ctrl.Result{}, run.err
 	}
-	r.rememberOutage(ctx, s, run.observation)
+	outageMayBeOver := r.rememberOutage(ctx, s, run.observation)
 	r.Slots.Note(run.scope.ControlPlane, rolloutlimit.UseOf(run.observation, run.decision))
 	if r.Rest != nil && isIdle(run.decision) {
 		r.Rest(run.scope)
@@ -204,6 +204,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	})
 	return next(situation{
 		run: &run, conditions: rep.Status.Conditions, unpublished: later, verdictDue: rep.Verdict.Recheck, syncPeriod: r.SyncPeriod, random: rand.Float64(),
+		outageMayBeOver: outageMayBeOver,
 	}).result(), nil
 }
 

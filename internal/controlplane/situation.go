@@ -67,10 +67,28 @@ func awaitsUpkeep(s *scope.Scope, last reported) bool {
 	return last.prepared != secretsInputOf(s) && isNew && !isDeleted(s)
 }
 
-// rememberOutage stores whether an observation has found an outage.
-func (r *Reconciler) rememberOutage(ctx context.Context, s *scope.Scope, observed model.Observation) {
-	outage := isUnreachable(observed) && r.probeFailed(ctx, s)
-	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) { m.outage = outage })
+// rememberOutage stores whether an observation has found an outage, and reports whether the outage may be over already.
+// A first failure may be that of one connection, such as the connection to a server that has left.
+func (r *Reconciler) rememberOutage(ctx context.Context, s *scope.Scope, observed model.Observation) (mayBeOver bool) {
+	before, now := r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) {
+		m.unreachable = isUnreachable(observed)
+		// Under the lock, so that either this function or WorkloadRecovered sees the next successful probe.
+		m.outage = m.unreachable && r.probeFailed(ctx, s)
+	})
+	if !now.unreachable || isDeleted(s) {
+		return false
+	}
+	probeHasRecovered := before.outage && !now.outage
+	return !before.unreachable || probeHasRecovered
+}
+
+// WorkloadRecovered triggers a reconcile of a Cluster's control plane, if its last observation has found an outage.
+func (r *Reconciler) WorkloadRecovered(ctx context.Context, cluster client.ObjectKey) {
+	for _, request := range r.ofCluster(ctx, cluster) {
+		if r.memory.of(request.NamespacedName).outage {
+			wake(ctx, r.watches.woken, request.NamespacedName)
+		}
+	}
 }
 
 func (r *Reconciler) probeFailed(ctx context.Context, s *scope.Scope) bool {

@@ -12,7 +12,9 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/cluster-api/util/collections"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/record"
@@ -57,6 +59,52 @@ func TestFirstObservationAfterAnOutageIsQueued(t *testing.T) {
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero())
 	r.rememberOutage(t.Context(), s, unobserved)
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
+}
+
+func TestAShortOutageDoesNotLastUntilTheNextInterval(t *testing.T) {
+	w := newWorld(t)
+	w.joinedServer()
+	w.expectQuiet()
+	r := unmanagedReconciler()
+	r.Client = client.NewDryRunClient(r.Client) // the running reconciler would answer each write
+	observer := &cutOff{Observer: r.Observer}
+	r.Observer = observer
+	for _, step := range []struct {
+		name           string
+		fails          bool
+		probes         failedProbes
+		retries, wakes bool
+	}{
+		{name: "only a probe fails", probes: 1},
+		{name: "one connection has ended", fails: true, retries: true},
+		{name: "the API server answers only probes", fails: true},
+		{name: "probes fail too", fails: true, probes: 2, wakes: true},
+		{name: "a probe succeeds during the observation", fails: true, retries: true},
+		{name: "the cluster is back"},
+		{name: "the next outage", fails: true, probes: 1, retries: true, wakes: true},
+	} {
+		observer.fails, r.Clusters = step.fails, step.probes
+		r.outageQueue.free = time.Time{}
+		r.watches.woken = make(chan event.GenericEvent, 1)
+		result, err := r.Reconcile(w.ctx, ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: "demo-cp"}})
+		w.g.Expect(err).NotTo(HaveOccurred(), step.name)
+		w.g.Expect(result.RequeueAfter == secondTry).To(Equal(step.retries), "%s: again after %s", step.name, result.RequeueAfter)
+		r.WorkloadRecovered(w.ctx, client.ObjectKey{Namespace: w.namespace, Name: "demo"})
+		w.g.Expect(len(r.watches.woken) > 0).To(Equal(step.wakes), step.name)
+	}
+}
+
+// cutOff is an Observer that can lose the workload cluster.
+type cutOff struct {
+	Observer
+	fails bool
+}
+
+func (c *cutOff) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
+	if c.fails {
+		return seen.observer.Observe(ctx, s)
+	}
+	return c.Observer.Observe(ctx, s)
 }
 
 func TestUrgentWorkIsNotQueued(t *testing.T) {

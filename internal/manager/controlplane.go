@@ -100,6 +100,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	}
 	watched.Connections = clusters
 	watched.Changed = r.WorkloadChanged
+	watched.Recovered = r.WorkloadRecovered
 	keeper.NodesChanged = r.WorkloadChanged
 	return errors.Join(r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency}), addPreflight(mgr, o, recorder))
 }

@@ -37,6 +37,9 @@ type Monitor struct {
 	// Changed is called if a static pod was created or deleted, or has changed its health
 	// or labels. The context ends with the connection.
 	Changed func(ctx context.Context, cluster client.ObjectKey)
+	// Recovered is called if a probe succeeds after one that has failed. The ClusterCache reports only a new
+	// connection, and keeps its connection through four failed probes.
+	Recovered func(ctx context.Context, cluster client.ObjectKey)
 
 	mu        sync.Mutex
 	queue     priorityqueue.PriorityQueue[ctrl.Request]
@@ -44,9 +47,11 @@ type Monitor struct {
 }
 
 type connection struct {
-	config    *rest.Config
-	stopWatch context.CancelFunc
-	atRest    bool
+	config      *rest.Config
+	stopWatch   context.CancelFunc
+	atRest      bool
+	probeFailed bool
+	recovered   func()
 }
 
 // NewQueue returns the work queue for the controller of the ClusterCache. All watches
@@ -86,13 +91,18 @@ func (m *Monitor) untilProbe(cluster client.ObjectKey) time.Duration {
 	return probeAtRest - time.Since(probes.LastProbeTime)
 }
 
-// follow begins or ends the watch of a cluster if the connection has changed.
+// follow begins or ends the watch of a cluster if the connection has changed, and reports the end of an outage.
 func (m *Monitor) follow(cluster client.ObjectKey) {
 	config, err := m.Connections.GetRESTConfig(context.Background(), cluster)
+	probeFailed := m.Connections.GetHealthCheckingState(context.Background(), cluster).ConsecutiveFailures > 0
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if c := m.connected[cluster]; c != nil {
 		if c.config == config {
+			if c.probeFailed && !probeFailed {
+				go c.recovered() // may block until the controllers have started
+			}
+			c.probeFailed = probeFailed
 			return
 		}
 		c.stopWatch()
@@ -102,7 +112,7 @@ func (m *Monitor) follow(cluster client.ObjectKey) {
 		return
 	}
 	ctx, stop := context.WithCancel(ctrl.LoggerInto(context.Background(), ctrl.Log.WithValues("Cluster", cluster)))
-	m.connected[cluster] = &connection{config: config, stopWatch: stop}
+	m.connected[cluster] = &connection{config: config, stopWatch: stop, recovered: func() { m.Recovered(ctx, cluster) }}
 	go watchPods(ctx, config, func() { m.Changed(ctx, cluster) })
 }
 

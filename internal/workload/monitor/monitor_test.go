@@ -102,3 +102,18 @@ func TestProbesArePostponedOnlyAtRest(t *testing.T) {
 		g.Expect(delay(usual)).To(Equal(usual))
 	})
 }
+
+func TestTheEndOfAShortOutageIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		// With an invalid address, no watch begins.
+		c, reports := &connections{config: &rest.Config{Host: "no address"}}, 0
+		q := (&Monitor{Connections: c, Recovered: func(context.Context, client.ObjectKey) { reports++ }}).NewQueue("", nil)
+		defer q.ShutDown()
+		for i, step := range []struct{ failures, reports int }{{0, 0}, {0, 0}, {1, 0}, {2, 0}, {0, 1}, {0, 1}, {1, 1}, {0, 2}} {
+			c.failures = step.failures
+			q.Done(cluster)
+			synctest.Wait()
+			NewWithT(t).Expect(reports).To(Equal(step.reports), "probe %d", i)
+		}
+	})
+}
