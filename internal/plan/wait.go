@@ -67,17 +67,16 @@ func (v *view) unknownMembers(machine, what string) model.Wait {
 
 // quorumBlocked is the wait for a verdict that says no.
 func (v *view) quorumBlocked(machine, what string, verdict quorum.Verdict) model.Wait {
-	blockers := memberBlockers(verdict.Members, "repair the member, or delete its Machine")
-	remedies := []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine}
-	deleted := 0
+	blockers := memberBlockers(verdict.Members, "wait until the member is healthy, or repair the member")
+	remedies := []model.WaitRemedy{model.RemedyRepairServer}
 	for i, member := range verdict.Members {
-		if m, _ := v.MachineByName(member.Machine); m.Deleting {
+		switch m, _ := v.MachineByName(member.Machine); {
+		case m.Deleting:
 			blockers[i].Unblock = "repair the member; its Machine is already being deleted"
-			deleted++
+		case problemLasts(&m):
+			blockers[i].Unblock = "repair the member, or delete its Machine"
+			remedies = []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine}
 		}
-	}
-	if deleted > 0 && deleted == len(blockers) {
-		remedies = []model.WaitRemedy{model.RemedyRepairServer}
 	}
 	if len(blockers) == 0 {
 		blockers = []model.Blocker{v.controlPlaneBlocker("add a server")}
@@ -86,6 +85,12 @@ func (v *view) quorumBlocked(machine, what string, verdict quorum.Verdict) model
 		Cause: model.CauseUnhealthy, Remedies: remedies,
 		Machine: machine, Message: what + ": " + verdict.Why, Blockers: blockers, Recheck: shortly,
 	}
+}
+
+// problemLasts reports whether there is evidence for the advice to delete a Machine. In a healthy rollout, too, a server
+// starts, lags or misses a request.
+func problemLasts(m *model.Machine) bool {
+	return max(m.UnreachableFor, m.UnhealthyFor) >= model.FailureAfter
 }
 
 // detail is the Machine controller's own text about a deletion, for messages.
