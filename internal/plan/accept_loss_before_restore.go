@@ -20,9 +20,9 @@ var acceptLossBeforeRestore = Rule{
 	Activity: Restoring,
 	Why:      "A restore replaces the data of the cluster and can't be undone. All changes after the time of the snapshot are lost.",
 	Next:     afterConfirmation,
-	Options: []string{
-		"confirm the restore: set the fields of the RKE2Restore that the message names",
-		"delete the RKE2Restore to cancel the restore",
+	Options: []Option{
+		{text: "confirm the restore: set the fields of the RKE2Restore that the message names"},
+		{text: "delete the RKE2Restore to cancel the restore"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

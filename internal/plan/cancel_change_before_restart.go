@@ -23,7 +23,7 @@ var cancelChangeBeforeRestart = Rule{
 	Activity: Restarting,
 	Why:      "A server that waits for its restart gets no clients and no remediation. Holds, closed windows, leaving servers and repairs can take long.",
 	Next:     "the server gets clients and pods again; a change that is still desired is prepared again later",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {

@@ -13,7 +13,7 @@ var confirmMemberRemoval = Rule{
 	Why:      "If a host is deleted while etcd still lists its member, a failed voter remains.",
 	Step:     Release,
 	Next:     "the Machine controller deletes the infrastructure machine",
-	Options:  []string{"restore the connection to etcd: a voter must respond through the workload API"},
+	Options:  []Option{{text: "restore the connection to etcd: a voter must respond through the workload API"}},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if v.stage != drained {

@@ -11,7 +11,7 @@ var createMissingServer = Rule{
 	Activity: Adding,
 	Why:      "Fewer servers than desired tolerate fewer failures.",
 	Next:     "the new server joins etcd as a learner and becomes a voter",
-	Options:  []string{"correct the blockers: until then no server can be created"},
+	Options:  []Option{{text: "correct the blockers: until then no server can be created"}},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.staying) >= v.ControlPlane.Replicas {
 			return pass()

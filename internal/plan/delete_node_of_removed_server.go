@@ -20,9 +20,9 @@ var deleteNodeOfRemovedServer = Rule{
 	Patience: stepPatience,
 	Why:      "Cluster API can give up the deletion of a Node. The next server on that host would inherit the Node, cordoned and outside of load balancers.",
 	Next:     "the next server is created once the Node is gone",
-	Options: []string{
-		"if the host of the removed server still runs RKE2, stop RKE2 there",
-		"check what keeps the Node: an admission policy, or a finalizer",
+	Options: []Option{
+		{text: "if the host of the removed server still runs RKE2, stop RKE2 there"},
+		{text: "check what keeps the Node: an admission policy, or a finalizer"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if v.Rotation.Active() {

@@ -18,7 +18,7 @@ var deleteSurplusServer = Rule{
 	Activity: Removing,
 	Why:      "After a replacement has joined, and after replicas is lowered, the control plane has more servers than desired.",
 	Next:     "load balancers stop sending clients to the server, then its Node is drained and the server leaves",
-	Options:  []string{"to choose another server: kubectl annotate machine NAME cluster.x-k8s.io/delete-machine=yes"},
+	Options:  []Option{{text: "to choose another server: kubectl annotate machine NAME cluster.x-k8s.io/delete-machine=yes"}},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.nextToDelete()
 		if m == nil || len(v.staying) <= v.ControlPlane.Replicas {

@@ -19,9 +19,9 @@ var deleteWholeControlPlane = Rule{
 	Patience: stepPatience,
 	Why:      "When the whole control plane is deleted, hooks that wait for members, Nodes or leaders would wait forever for deleted hosts.",
 	Next:     "all Machines are deleted at once, without a drain and without regard to etcd members; then the control plane is deleted",
-	Options: []string{
-		"if only the control plane is deleted, delete the remaining workers, or the whole Cluster, which deletes everything in order",
-		"check the finalizers of the remaining Machines and infrastructure machines",
+	Options: []Option{
+		{text: "if only the control plane is deleted, delete the remaining workers, or the whole Cluster, which deletes everything in order"},
+		{text: "check the finalizers of the remaining Machines and infrastructure machines"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

@@ -20,9 +20,9 @@ var drainBeforeMemberRemoval = Rule{
 	Why:      "The kubelet of a server reaches the API only through the server's own etcd member. If that member is removed before the drain, pods stay Terminating forever.",
 	Step:     Drain,
 	Next:     "the Machine controller waits for volumes and foreign hooks; then another voter leads and the member is removed",
-	Options: []string{
-		"free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod",
-		"change spec.machineTemplate.spec.deletion.nodeDrainTimeoutSeconds (nodeVolumeDetachTimeoutSeconds for volumes): any limit but 0 overrides PDBs",
+	Options: []Option{
+		{text: "free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod"},
+		{text: "change spec.machineTemplate.spec.deletion.nodeDrainTimeoutSeconds (nodeVolumeDetachTimeoutSeconds for volumes): any limit but 0 overrides PDBs"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver

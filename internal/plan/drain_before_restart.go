@@ -17,9 +17,9 @@ var drainBeforeRestart = Rule{
 	Patience: stepPatience,
 	Why:      "Kubernetes does not support a new minor version of the kubelet under running pods. A reboot would end the pods without regard to their PDBs.",
 	Next:     "another voter leads and RKE2 restarts",
-	Options: []string{
-		"free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod",
-		"to cancel the drain, hold the rollout or set the spec back",
+	Options: []Option{
+		{text: "free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod"},
+		{text: "to cancel the drain, hold the rollout or set the spec back"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		switch m := v.announced(); {

@@ -13,7 +13,7 @@ var endChangeAfterRestart = Rule{
 	Activity: Restarting,
 	Why:      "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
 	Next:     "the next server restarts, unless the host has reverted the change",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {

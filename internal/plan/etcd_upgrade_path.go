@@ -18,7 +18,7 @@ var etcdUpgradePath = Rule{
 	Activity: RollingOut,
 	Why:      "If etcd 3.6 meets members before 3.5.26, or etcd 3.7 meets members before 3.6.11, removed members can come back as voters and cost the quorum.",
 	Next:     "the rollout begins when all members run a recent enough etcd",
-	Options:  []string{"set spec.version to the release that the wait names, wait until the rollout is complete, and then set the desired version again"},
+	Options:  []Option{{text: "set spec.version to the release that the wait names, wait until the rollout is complete, and then set the desired version again"}},
 	decide: func(v *view) (model.Decision, bool) {
 		if w, risky := v.riskyUpgrade(); risky && !v.nothingToChange() {
 			return wait(w)

@@ -12,7 +12,7 @@ var keepDeletionHooks = Rule{
 	Activity: Repairing,
 	Why:      "The host of a Machine without Drover's hooks can be deleted while etcd still lists the member, and that member then counts against the quorum permanently.",
 	Next:     "the rollout or removal goes on once the hooks are restored",
-	Options:  []string{"find out who removes the hook annotations from Machines: kubectl get machine NAME -o yaml --show-managed-fields"},
+	Options:  []Option{{text: "find out who removes the hook annotations from Machines: kubectl get machine NAME -o yaml --show-managed-fields"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.staying {

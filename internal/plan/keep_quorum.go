@@ -17,9 +17,9 @@ var keepQuorum = Rule{
 	Why:      "A member may leave only if the others keep quorum. If the last voter left, all data of the cluster would be lost.",
 	Step:     Quorum,
 	Next:     "another voter leads and the member is removed",
-	Options: []string{
-		"repair the servers with unhealthy members, or delete their Machines if they are not deleted yet",
-		"without a quorum no member can be removed: create an RKE2Restore (" + model.Manual + "operate/restore.md)",
+	Options: []Option{
+		{text: "repair the servers with unhealthy members", deletion: ", or delete their Machines if they are not deleted yet"},
+		{text: "without a quorum no member can be removed: create an RKE2Restore (" + model.Manual + "operate/restore.md)"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()

@@ -17,7 +17,7 @@ var keepQuorumDuringRestart = Rule{
 	Patience: stepPatience,
 	Why:      "A server may stop only if the others keep quorum. Only a control plane with one server, or a rotation with acceptOutage, accepts an outage.",
 	Next:     "another voter leads and RKE2 restarts",
-	Options:  []string{"repair the servers with unhealthy members, or delete their Machines"},
+	Options:  []Option{{text: "repair the servers with unhealthy members", deletion: ", or delete their Machines"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {

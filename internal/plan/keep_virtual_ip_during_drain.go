@@ -17,7 +17,7 @@ var keepVirtualIPDuringDrain = Rule{
 	Why:      "A drain deletes a pod without a controller permanently. If that pod is the only kube-vip, no client reaches the cluster.",
 	Step:     LoadBalancers,
 	Next:     "another server takes the address, then the Node is drained",
-	Options:  []string{"apply kube-vip as a DaemonSet in the workload cluster (" + model.Manual + "operate/load-balancers.md)"},
+	Options:  []Option{{text: "apply kube-vip as a DaemonSet in the workload cluster (" + model.Manual + "operate/load-balancers.md)"}},
 	decide: func(v *view) (model.Decision, bool) {
 		vip, m := v.Cluster.VirtualIP, v.leaver
 		drainIsNext := v.stage == beforeDrain && len(v.staying) > 0

@@ -21,7 +21,7 @@ var moveLeaderFirst = Rule{
 	Why:      "Removing the leader stops every write for about five seconds; a transfer takes a fraction of a second.",
 	Step:     Leadership,
 	Next:     "the member is removed",
-	Options:  []string{"if no leader is elected within a minute, check the etcd logs of the other servers: kubectl -n kube-system logs etcd-NODE"},
+	Options:  []Option{{text: "if no leader is elected within a minute, check the etcd logs of the other servers: kubectl -n kube-system logs etcd-NODE"}},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()
 		if !ok || !member.Voter() {

@@ -22,7 +22,7 @@ var moveVirtualIP = Rule{
 	Why:      "kube-vip keeps the address on a server whose API server is gone, as long as kube-vip reaches the API through another server.",
 	Step:     LoadBalancers,
 	Next:     "the other server adds the address, and the previous server drops the address",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range []*model.Machine{v.restarting, v.leaver} {

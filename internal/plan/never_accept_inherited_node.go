@@ -17,7 +17,7 @@ var neverAcceptInheritedNode = Rule{
 	Activity: Repairing,
 	Why:      "An inherited Node keeps the cordon, the labels and the node password of the removed server. The new server only seems to be healthy.",
 	Next:     "Drover replaces the server, and the Node is deleted with the Machine",
-	Options:  []string{"delete the Machine that has inherited the Node; do not delete the Node, because RKE2 would remove the etcd member of the new server"},
+	Options:  []Option{{deletion: "delete the Machine that has inherited the Node; do not delete the Node, because RKE2 would remove the etcd member of the new server"}},
 	decide: func(v *view) (model.Decision, bool) {
 		var waits []model.Wait
 		for _, m := range v.staying {

@@ -18,9 +18,9 @@ var neverDowngradeServers = Rule{
 	Activity: RollingOut,
 	Why:      "An earlier release of etcd or of the API server may not be able to read the data, and Kubernetes supports one minor version at a time. Only a restore brings back an earlier version.",
 	Next:     "missing and failed servers are replaced again",
-	Options: []string{
-		"set spec.version to the version that the servers run",
-		"to bring back the earlier version, restore a snapshot of that version (" + model.Manual + "operate/restore.md)",
+	Options: []Option{
+		{text: "set spec.version to the version that the servers run"},
+		{text: "to bring back the earlier version, restore a snapshot of that version (" + model.Manual + "operate/restore.md)"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if w, lower := v.downgrade(); lower {

@@ -14,7 +14,7 @@ var neverReinitializeCluster = Rule{
 	Activity: Repairing,
 	Why:      "A new first server would start with an empty etcd under the old name.",
 	Next:     "nothing: the data was lost with the last server",
-	Options:  []string{"create an RKE2Restore to restore an etcd snapshot (" + model.Manual + "operate/restore.md), or delete the Cluster"},
+	Options:  []Option{{text: "create an RKE2Restore to restore an etcd snapshot (" + model.Manual + "operate/restore.md), or delete the Cluster"}},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.ControlPlane.Initialized || len(v.machines) > 0 || v.ControlPlane.Datastore == model.External {
 			return pass()

@@ -17,9 +17,9 @@ var neverRepeatRevertedChange = Rule{
 	Activity: RollingOut,
 	Why:      "A change with which RKE2 did not become healthy on one host would also stop the next server, or a replacement.",
 	Next:     "the rollout goes on with the changed spec",
-	Options: []string{
-		"correct the spec, or set the spec back",
-		"if RKE2 only needed more time, raise spec.rollout.inPlace.healthTimeoutSeconds: Drover then tries again",
+	Options: []Option{
+		{text: "correct the spec, or set the spec back"},
+		{text: "if RKE2 only needed more time, raise spec.rollout.inPlace.healthTimeoutSeconds: Drover then tries again"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.reverted(); m != nil {

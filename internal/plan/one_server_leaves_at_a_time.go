@@ -13,7 +13,7 @@ var oneServerLeavesAtATime = Rule{
 	Why:      "Each server that leaves lowers the failure tolerance. Two at once can cost the quorum.",
 	Step:     NoOtherLeaves,
 	Next:     "the next server leaves when the previous Machine is deleted",
-	Options:  []string{"check what the leaving Machine waits for"},
+	Options:  []Option{{text: "check what the leaving Machine waits for"}},
 }
 
 // heldBack returns a wait for each Machine that no rule looks at now, so that

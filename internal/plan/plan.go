@@ -31,7 +31,7 @@ type Rule struct {
 	// Next says what follows when the rule has nothing to wait for any more.
 	Next string
 	// Options are what an operator can do to end a wait sooner. OptionsFor chooses those that apply.
-	Options []string
+	Options []Option
 
 	priority priority
 	decide   func(*view) (model.Decision, bool)

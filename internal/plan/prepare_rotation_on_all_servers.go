@@ -15,9 +15,9 @@ var prepareRotationOnAllServers = Rule{
 	Activity: Rotating,
 	Why:      "A server that joins, leaves or is down during a round may miss the new key or token.",
 	Next:     "one server changes the key or the token, then all servers restart",
-	Options: []string{
-		"repair the server that the message names, or delete its Machine",
-		"before the start, delete the RKE2Rotation to cancel the rotation",
+	Options: []Option{
+		{text: "repair the server that the message names", deletion: ", or delete its Machine"},
+		{text: "before the start, delete the RKE2Rotation to cancel the rotation"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

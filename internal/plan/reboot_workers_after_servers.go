@@ -16,9 +16,9 @@ var rebootWorkersAfterServers = Rule{
 	Patience: stepPatience,
 	Why:      "Only a host that returns proves that the next one may reboot. A worker needs the servers for its drain and its start.",
 	Next:     "the next worker is drained and reboots, or restarts for new certificates",
-	Options: []string{
-		"if the worker has failed, repair the worker, or delete its Machine",
-		"to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-restart to its Machine",
+	Options: []Option{
+		{text: "if the worker has failed, repair the worker", deletion: ", or delete its Machine"},
+		{text: "to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-restart to its Machine"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		switch workers := v.WorkerRestarts; {

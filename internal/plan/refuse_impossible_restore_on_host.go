@@ -21,7 +21,7 @@ var refuseImpossibleRestoreOnHost = Rule{
 	Activity: Restoring,
 	Why:      "Without a bucket, the host gets its task through the API. Other servers would keep their data, and become a second cluster.",
 	Next:     "the RKE2Restore is permanently refused, and rollouts and repairs go on",
-	Options:  []string{"restore from a bucket, or on the host by hand (" + withoutBucket + ")"},
+	Options:  []Option{{text: "restore from a bucket, or on the host by hand (" + withoutBucket + ")"}},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore

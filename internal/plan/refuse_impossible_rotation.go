@@ -11,7 +11,7 @@ var refuseImpossibleRotation = Rule{
 	Activity: Rotating,
 	Why:      "A request that can't work must not start unexpectedly when the cluster changes later.",
 	Next:     "nothing is rotated",
-	Options:  []string{"correct what the condition Completed of the RKE2Rotation names, and create an RKE2Rotation with another name"},
+	Options:  []Option{{text: "correct what the condition Completed of the RKE2Rotation names, and create an RKE2Rotation with another name"}},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if v.Rotation == nil || v.Rotation.Refusal == "" {

@@ -16,8 +16,8 @@ var refuseNeedlessRestore = Rule{
 	Activity: Restoring,
 	Why:      "The copy of an etcd member is restored without a confirmation. If etcd has quorum or a member has newer data, that restore would lose data.",
 	Next:     "the RKE2Restore is permanently refused, and rollouts and repairs go on",
-	Options: []string{
-		"for a later outage, create an RKE2Restore with another name",
+	Options: []Option{
+		{text: "for a later outage, create an RKE2Restore with another name"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

@@ -17,7 +17,7 @@ var releaseRolloutSlot = Rule{
 	Why: "Only healthy servers prove that a change works. A rollout that is stuck keeps its slot, so that the change reaches no further cluster. " +
 		"A healthy rollout that is held, or whose window is closed, must not block other clusters.",
 	Next:    "the next control plane in the queue takes the rollout slot",
-	Options: []string{noAction},
+	Options: []Option{noAction},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.mayReleaseSlot() {
 			return pass()

@@ -16,7 +16,7 @@ var removeFailedMemberFirst = Rule{
 	Why:      "etcd accepts no new member while a voter is down: the member of a failed server blocks every replacement.",
 	Step:     MemberRemoval,
 	Next:     "a replacement can join as soon as etcd no longer lists the failed member",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			member, listed := v.MemberOf(m.Name)

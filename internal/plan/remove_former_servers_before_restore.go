@@ -17,10 +17,10 @@ var removePreviousServersBeforeRestore = Rule{
 	Why: "A previous server that comes back would be a second cluster with the same name, address and certificates. " +
 		"A deletion can't be undone, so everything that the new server needs is checked first.",
 	Next: "a new server starts with the restored data",
-	Options: []string{
-		"before the start, correct the blockers: until then no server is deleted",
-		"check the finalizers of the remaining Machines and infrastructure machines",
-		"if a host no longer exists, delete its infrastructure machine",
+	Options: []Option{
+		{text: "before the start, correct the blockers: until then no server is deleted"},
+		{text: "check the finalizers of the remaining Machines and infrastructure machines"},
+		{text: "if a host no longer exists, delete its infrastructure machine"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

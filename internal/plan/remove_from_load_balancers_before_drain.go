@@ -17,7 +17,7 @@ var removeFromLoadBalancersBeforeDrain = Rule{
 	Why:      "Clients must not be sent to an API server that is about to lose its etcd member.",
 	Step:     LoadBalancers,
 	Next:     "the pre-drain hook is released and the Machine controller drains the Node",
-	Options:  []string{skipExclusion},
+	Options:  []Option{skipExclusion},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if m == nil || !m.PreDrainHook || m.Phase != model.PhaseWaitingForPreDrain {

@@ -30,7 +30,7 @@ var removeMemberSafely = Rule{
 	Why:      "RKE2 stops a member during the removal. If the stop alone would cost the quorum, etcd must remove the member first.",
 	Step:     MemberRemoval,
 	Next:     "etcd's member list confirms the removal and the Machine is released; if RKE2 does not respond, the member is removed through another voter",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()
 		if !ok {

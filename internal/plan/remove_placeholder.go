@@ -16,7 +16,7 @@ var removePlaceholder = Rule{
 	Activity: Removing,
 	Why:      "No server can join while etcd lists the placeholder that kept a deleted server out.",
 	Next:     "servers can join again",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	decide: func(v *view) (model.Decision, bool) {
 		keptOut := func(m *model.Machine) bool { return v.mayJoin(m) && (m == v.leaver || v.stageOf(m) == released) }
 		if v.Etcd.Placeholder == 0 || slices.ContainsFunc(v.leaving, keptOut) {

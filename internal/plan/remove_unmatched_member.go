@@ -27,7 +27,7 @@ var removeUnmatchedMember = Rule{
 	Activity: Repairing,
 	Why:      "A voter without a server permanently counts against the quorum and blocks every later join.",
 	Next:     "servers can join and leave again as soon as etcd no longer lists the unmatched member",
-	Options:  []string{"no action is needed; a member that responds, leads or has a Ready Node is never removed"},
+	Options:  []Option{{text: "no action is needed; a member that responds, leads or has a Ready Node is never removed"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if v.removalOfAnother(nil) != nil {

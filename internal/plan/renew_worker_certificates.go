@@ -12,7 +12,7 @@ var renewWorkerCertificates = Rule{
 	Activity: RollingOut,
 	Why:      "A worker gets new certificates only when RKE2 starts. Only a healthy worker proves that the restart works, so one restarts at a time.",
 	Next:     "RKE2 restarts on the worker, and its pods keep running",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	decide: func(v *view) (model.Decision, bool) {
 		next := v.WorkerRestarts.Renewals.Next
 		if next == "" || v.allowed.suspendsRollout() {

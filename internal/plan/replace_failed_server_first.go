@@ -14,7 +14,7 @@ var replaceFailedServerFirst = Rule{
 	Activity: Repairing,
 	Why:      "No server can join while the voter of a failed server is listed. The removal of a healthy server instead would reduce the failure tolerance.",
 	Next:     "the failed etcd member is removed, then the rollout or the scale down goes on",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.staying {

@@ -14,7 +14,7 @@ var replaceOutdatedServer = Rule{
 	Activity: RollingOut,
 	Why:      "If a change of the version or the configuration is not made in place, only a new server gets the change.",
 	Next:     "the replacement joins and votes, then the outdated server leaves",
-	Options:  []string{"correct the blockers: until then no replacement can be created"},
+	Options:  []Option{{text: "correct the blockers: until then no replacement can be created"}},
 	decide:   (*view).replaceOutdated,
 }
 

@@ -23,10 +23,10 @@ var replaceUnhealthyServer = Rule{
 	Activity: Repairing,
 	Why:      "An unhealthy server reduces the failure tolerance until the server is replaced, and its failed voter blocks every join.",
 	Next:     "the Machine is deleted; if the etcd member is healthy, a replacement joins before the server leaves, otherwise after the member is removed",
-	Options: []string{
-		"repair the server: the MachineHealthCheck removes the mark when the server is healthy again",
-		"delete the Machine: the limits of spec.remediation do not apply, but the Machine still leaves only if etcd keeps quorum",
-		"check spec.remediation of the control plane and the MachineHealthCheck",
+	Options: []Option{
+		{text: "repair the server: the MachineHealthCheck removes the mark when the server is healthy again"},
+		{deletion: "delete the Machine: the limits of spec.remediation do not apply, but the Machine still leaves only if etcd keeps quorum"},
+		{text: "check spec.remediation of the control plane and the MachineHealthCheck"},
 	},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
@@ -260,7 +260,7 @@ func notReplaced(m *model.Machine) string {
 
 func (v *view) singleServerWait(m *model.Machine, why string) model.Wait {
 	return model.Wait{
-		Cause: model.CauseConfirmation, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyCorrectBlocker},
+		Cause: model.CauseConfirmation, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine, model.RemedyCorrectBlocker},
 		Machine: m.Name,
 		Message: notReplaced(m) + ": " + why,
 		Blockers: []model.Blocker{v.controlPlaneBlocker("repair the server, delete its Machine, or allow the replacement with the annotation " +

@@ -15,10 +15,10 @@ var replacementBeforeDrain = Rule{
 	Why:      "If a server is drained before its replacement votes, the next failure stops the cluster.",
 	Step:     ReplacementVotes,
 	Next:     "load balancers stop sending clients to the server, then its Node is drained",
-	Options: []string{
-		"check the joining Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server) and port 9345 of the registration address",
+	Options: []Option{
+		{text: "check the joining Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server) and port 9345 of the registration address"},
 		useNoSurge,
-		"repair an unhealthy member, or delete its Machine: an unhealthy server may leave first",
+		{text: "repair an unhealthy member", deletion: ", or delete its Machine: an unhealthy server may leave first"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver

@@ -18,9 +18,9 @@ var requireChangeInPlace = Rule{
 	Activity: RollingOut,
 	Why:      "With the mode Require, no server is replaced for a change: there may be no spare host, or the hosts may have local data.",
 	Next:     "outdated servers are changed in place",
-	Options: []string{
-		"set the named fields back",
-		"to replace the servers, set spec.rollout.inPlace.mode to Prefer; a single server also needs maxSurge 1 and a second host",
+	Options: []Option{
+		{text: "set the named fields back"},
+		{text: "to replace the servers, set spec.rollout.inPlace.mode to Prefer; a single server also needs maxSurge 1 and a second host"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if v.ControlPlane.InPlace != model.InPlaceRequire || len(v.toChange()) > 0 {

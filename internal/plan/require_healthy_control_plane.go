@@ -21,8 +21,8 @@ var requireHealthyControlPlane = Rule{
 	Activity: Repairing,
 	Why:      "Each change lowers the failure tolerance for a while, so all servers must be healthy first.",
 	Next:     "the change goes on once the server is healthy or replaced",
-	Options: []string{
-		"if the problem persists, repair the server, or delete its Machine: Drover replaces the server, a single server only with a second host",
+	Options: []Option{
+		{text: "if the problem persists, repair the server", deletion: ", or delete its Machine: Drover replaces the server, a single server only with a second host"},
 		replaceUnreachable,
 	},
 	decide: func(v *view) (model.Decision, bool) {
@@ -100,7 +100,7 @@ func leftWait(m *model.Machine) model.Wait {
 // waitForServer waits for a server to become healthy. Without evidence of a failure,
 // the server may only be starting, so the advice is not to delete the Machine.
 func (v *view) waitForServer(m *model.Machine, format string, args ...any) model.Wait {
-	failed := max(m.UnreachableFor, m.UnhealthyFor) >= model.FailureAfter
+	failed := problemLasts(m)
 	unblock := "wait until the server is healthy, or repair the server"
 	switch {
 	case failed:

@@ -12,7 +12,7 @@ var requireQuorumForReboot = Rule{
 	Activity: RollingOut,
 	Why:      "With two etcd members, or with several that Drover can't see, a reboot may cost the quorum. A reboot never replaces a server.",
 	Next:     "the servers reboot one after the other, and then the workers",
-	Options:  []string{"use 1 or 3 replicas with access to etcd, or remove spec.rollout.rebootAfter"},
+	Options:  []Option{{text: "use 1 or 3 replicas with access to etcd, or remove spec.rollout.rebootAfter"}},
 	decide: func(v *view) (model.Decision, bool) {
 		problem := v.problemOfAll()
 		if problem == "" || len(v.toReboot()) == 0 {

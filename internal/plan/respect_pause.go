@@ -16,7 +16,7 @@ var respectPause = Rule{
 	Activity: Pausing,
 	Why:      "A Cluster is paused for manual work or for a move to another management cluster. Simultaneous changes of etcd or of the hooks can destroy the cluster.",
 	Next:     "everything that the pause has interrupted continues",
-	Options:  []string{"end the pause: set spec.paused of the Cluster to false, or remove the annotation cluster.x-k8s.io/paused"},
+	Options:  []Option{{text: "end the pause: set spec.paused of the Cluster to false, or remove the annotation cluster.x-k8s.io/paused"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.Cluster.Paused {

@@ -11,7 +11,7 @@ var restartAllServersForRotation = Rule{
 	Activity: Rotating,
 	Why:      "A server keeps its certificates, keys and token until RKE2 restarts.",
 	Next:     "the next round begins, or the workers restart",
-	Options:  []string{"repair the server that the message names, or delete its Machine"},
+	Options:  []Option{{text: "repair the server that the message names", deletion: ", or delete its Machine"}},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationRestart) {

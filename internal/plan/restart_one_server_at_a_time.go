@@ -17,7 +17,7 @@ var restartOneServerAtATime = Rule{
 	Activity: Restarting,
 	Why:      "Each server that restarts lowers the failure tolerance. Two at once can cost the quorum.",
 	Next:     "load balancers stop sending clients to the server",
-	Options:  []string{"repair the servers with unhealthy members, or delete their Machines", "end the pause of a Machine that is marked as restarting"},
+	Options:  []Option{{text: "repair the servers with unhealthy members", deletion: ", or delete their Machines"}, {text: "end the pause of a Machine that is marked as restarting"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		candidates := v.toChange()

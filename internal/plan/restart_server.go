@@ -11,7 +11,7 @@ var restartServer = Rule{
 	Activity: Restarting,
 	Why:      "RKE2 reads its version and its configuration only when the service starts, and a host gets a new kernel only when it boots.",
 	Next:     "the host applies the change, restarts RKE2 or reboots, and reports the result",
-	Options:  []string{noAction},
+	Options:  []Option{noAction},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {

@@ -15,9 +15,9 @@ var restartWorkersOneAtATime = Rule{
 	Activity: Rotating,
 	Why:      "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
 	Next:     "the rotation is completed after the last worker",
-	Options: []string{
-		"if the worker has failed, repair the worker, or delete its Machine",
-		"to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-rotation to its Node",
+	Options: []Option{
+		{text: "if the worker has failed, repair the worker", deletion: ", or delete its Machine"},
+		{text: "to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-rotation to its Node"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

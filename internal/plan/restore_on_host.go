@@ -17,9 +17,9 @@ var restoreOnHost = Rule{
 	Why: "The host has the only copy of the data, so it checks the snapshot and the token before the start, and keeps the present data until the restored server is healthy. " +
 		"A second attempt could lose data that the confirmation does not cover.",
 	Next: "the restore is completed, or the host goes back to its present data",
-	Options: []string{
-		"before the start, delete the RKE2Restore to cancel the restore",
-		"check the host: journalctl -u drover-task -u rke2-server (" + withoutBucket + ")",
+	Options: []Option{
+		{text: "before the start, delete the RKE2Restore to cancel the restore"},
+		{text: "check the host: journalctl -u drover-task -u rke2-server (" + withoutBucket + ")"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -148,7 +149,7 @@ func TestAdviceFitsTheRestore(t *testing.T) {
 	}
 	mustSay(t, healthy(3, membersUnknown, restoring()), "spec.source.newestMember")
 	rule := plan.Of(plan.AcceptLossBeforeRestore)
-	if said := mustSay(t, healthy(3, restoring())) + rule.Why + strings.Join(rule.Options, " "); strings.Contains(said, "quorum") || strings.Contains(said, "another cluster") {
+	if said := mustSay(t, healthy(3, restoring())) + rule.Why + fmt.Sprint(rule.Options); strings.Contains(said, "quorum") || strings.Contains(said, "another cluster") {
 		t.Errorf("the own snapshot of a healthy cluster: %s", said)
 	}
 	if w, _ := plan.RestoreProblem(healthy(3, restoring(ofMember(model.Survivors{})))); !strings.HasSuffix(w.Message, "the cluster needs no restore") {

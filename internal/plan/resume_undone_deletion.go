@@ -17,7 +17,7 @@ var resumeUndoneDeletion = Rule{
 	Why: "A move to another management cluster undoes deletions. A server that is drained, or has lost its etcd member, " +
 		"would otherwise stay while another server leaves.",
 	Next:     "the Machine is deleted again, and the server leaves from the first step",
-	Options:  []string{"check that the management cluster reaches the API server of the workload cluster"},
+	Options:  []Option{{text: "check that the management cluster reaches the API server of the workload cluster"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.staying {

@@ -16,7 +16,7 @@ var rollBackOnlySingleServer = Rule{
 	Activity: Restarting,
 	Why:      "A host that restores a snapshot resets etcd. Other servers would keep their data, and become a second cluster.",
 	Next:     "the change is prepared again without a rollback, or the only server restarts",
-	Options:  []string{"remove the other servers, or remove spec.rollout.inPlace.restoreOnFailure"},
+	Options:  []Option{{text: "remove the other servers, or remove spec.rollout.inPlace.restoreOnFailure"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.toChange() {

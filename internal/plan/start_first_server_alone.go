@@ -15,9 +15,9 @@ var startFirstServerAlone = Rule{
 	Activity: Adding,
 	Why:      "Two first servers would start two separate clusters with the same name.",
 	Next:     "the other servers join one after the other",
-	Options: []string{
-		"if the first Machine exists, read its bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
-		"delete a Machine that never comes up; another first server is created, and may get the same host",
+	Options: []Option{
+		{text: "if the first Machine exists, read its bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)"},
+		{deletion: "delete a Machine that never comes up; another first server is created, and may get the same host"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if v.ControlPlane.Initialized || len(v.staying) < len(v.machines) {

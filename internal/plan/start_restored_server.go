@@ -15,10 +15,10 @@ var startRestoredServer = Rule{
 	Patience: stepPatience,
 	Why:      "Two servers that start with the restored data would become two separate clusters with the same name.",
 	Next:     "the Nodes of the previous servers are deleted; then the other servers join one after the other",
-	Options: []string{
-		"check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
-		"delete a Machine that never starts; Drover creates another one",
-		supersede,
+	Options: []Option{
+		{text: "check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)"},
+		{deletion: "delete a Machine that never starts; Drover creates another one"},
+		{text: supersede},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

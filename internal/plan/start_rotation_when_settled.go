@@ -17,9 +17,9 @@ var startRotationWhenSettled = Rule{
 	Activity: Rotating,
 	Why:      "A rotation restarts every server, and can't be canceled after its start. In a cluster that already has a problem, a restart can cause an outage.",
 	Next:     "all hosts prepare the restart",
-	Options: []string{
-		"correct what the message names: the rotation then starts by itself",
-		"to cancel the rotation, delete the RKE2Rotation: nothing has changed",
+	Options: []Option{
+		{text: "correct what the message names: the rotation then starts by itself"},
+		{text: "to cancel the rotation, delete the RKE2Rotation: nothing has changed"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

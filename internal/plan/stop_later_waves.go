@@ -13,9 +13,9 @@ var stopLaterWaves = Rule{
 	Why: "After a rollback, or with a failed workload, a canary has healthy servers and nothing to do. " +
 		"The canary asks for an operator, so that the clusters of the later waves do not have to.",
 	Next: "the later waves begin when all earlier waves have been healthy for the soak time",
-	Options: []string{
-		"revert the change in all clusters, or let a canary soak the values that the later waves have",
-		"if the problem concerns only this cluster, set the annotation rke2.controlplane.cluster.x-k8s.io/pass-wave to status.wave.revision",
+	Options: []Option{
+		{text: "revert the change in all clusters, or let a canary soak the values that the later waves have"},
+		{text: "if the problem concerns only this cluster, set the annotation rke2.controlplane.cluster.x-k8s.io/pass-wave to status.wave.revision"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		stops := v.ControlPlane.Waves.Stops

@@ -20,9 +20,9 @@ var takeSnapshotBeforeRollout = Rule{
 	Patience: transferPatience,
 	Why:      "If a change damages the data of the cluster, only a snapshot from before the change restores the data.",
 	Next:     "outdated servers are replaced or changed in place, one after the other",
-	Options: []string{
-		"check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
-		"to continue without a snapshot, remove spec.rollout.snapshotBefore from the control plane",
+	Options: []Option{
+		{text: "check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane"},
+		{text: "to continue without a snapshot, remove spec.rollout.snapshotBefore from the control plane"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		s := v.RolloutSnapshot

@@ -16,9 +16,9 @@ var takeSnapshotBeforeRotation = Rule{
 	Patience: transferPatience,
 	Why:      "If a rotation loses a key, only a snapshot from before the rotation restores the Secrets.",
 	Next:     "the rotation starts",
-	Options: []string{
-		"check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
-		"to continue without a snapshot, set spec.skipSnapshot of the RKE2Rotation to true",
+	Options: []Option{
+		{text: "check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane"},
+		{text: "to continue without a snapshot, set spec.skipSnapshot of the RKE2Rotation to true"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

@@ -17,10 +17,10 @@ var verifyDataBeforeRestore = Rule{
 	Patience: transferPatience,
 	Why:      "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
 	Next:     afterConfirmation,
-	Options: []string{
-		"before the start, delete the RKE2Restore to cancel the restore or to choose other data: spec.source is immutable",
-		"after the start, " + supersede,
-		"check the bucket and its credentials: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
+	Options: []Option{
+		{text: "before the start, delete the RKE2Restore to cancel the restore or to choose other data: spec.source is immutable"},
+		{text: "after the start, " + supersede},
+		{text: "check the bucket and its credentials: spec.serverConfig.etcd.backupConfig.s3 of the control plane"},
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {

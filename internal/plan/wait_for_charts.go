@@ -24,9 +24,9 @@ var waitForCharts = Rule{
 	Activity: RollingOut,
 	Why:      "The first server with a new release upgrades RKE2's charts for the whole cluster, also the network plugin. A restart meanwhile would add a second outage.",
 	Next:     "the next server restarts",
-	Options: []string{
-		"correct what the message names, such as an image that can't be pulled",
-		"to continue without a chart, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-charts of the control plane",
+	Options: []Option{
+		{text: "correct what the message names, such as an image that can't be pulled"},
+		{text: "to continue without a chart, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-charts of the control plane"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		chart := v.PendingChart

@@ -19,9 +19,9 @@ var waitForEndpoint = Rule{
 	Why:      "The Machine controller drains through the control-plane endpoint. Without the endpoint, the timeout of a drain passes, and no pod is evicted.",
 	Step:     LoadBalancers,
 	Next:     "the Machine controller drains the Node",
-	Options: []string{
-		"check that the load balancer has a healthy server whose Machine is not being deleted (" + model.Manual + "operate/unreachable.md)",
-		"if a virtual IP is on a server whose API server does not work, stop the process that keeps the address there",
+	Options: []Option{
+		{text: "check that the load balancer has a healthy server whose Machine is not being deleted (" + model.Manual + "operate/unreachable.md)"},
+		{text: "if a virtual IP is on a server whose API server does not work, stop the process that keeps the address there"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		outage, m := v.Cluster.EndpointOutage, v.leaver

@@ -17,9 +17,9 @@ var waitForForeignHooks = Rule{
 	Why:      "The owner of another hook may still need the node. Without the etcd member, the node can't reach the API.",
 	Step:     Drain,
 	Next:     "another voter leads and the member is removed",
-	Options: []string{
-		"ask the owner of the hook; the value of the annotation names the owner",
-		"if the owner is permanently gone: kubectl annotate machine NAME pre-terminate.delete.hook.machine.cluster.x-k8s.io/HOOK-",
+	Options: []Option{
+		{text: "ask the owner of the hook; the value of the annotation names the owner"},
+		{text: "if the owner is permanently gone: kubectl annotate machine NAME pre-terminate.delete.hook.machine.cluster.x-k8s.io/HOOK-"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver

@@ -22,10 +22,10 @@ var waitForHealthChecks = Rule{
 	Activity: RollingOut,
 	Why:      "A change can break the workloads while all servers are Ready. Such a change must not reach further servers or clusters.",
 	Next:     "the rollout continues when all checks pass",
-	Options: []string{
-		"if the change is the cause, set the spec back to exactly what the servers had before: only such a revert does not wait",
-		"repair the workload, or correct spec.rollout.healthChecks",
-		"to continue without a check, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-health-checks of the control plane",
+	Options: []Option{
+		{text: "if the change is the cause, set the spec back to exactly what the servers had before: only such a revert does not wait"},
+		{text: "repair the workload, or correct spec.rollout.healthChecks"},
+		{text: "to continue without a check, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-health-checks of the control plane"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.FailingChecks) == 0 || !v.needsHealth() {

@@ -20,9 +20,9 @@ var waitForHostDeletion = Rule{
 	Why:      "Until the host is deleted, the server may still serve clients or join again. Two servers must never leave at the same time.",
 	Step:     Destruction,
 	Next:     "the Machine and its Node are gone, and the next server may leave",
-	Options: []string{
-		"check the conditions of the infrastructure machine: they show what the provider waits for",
-		"check the log of the infrastructure provider, which must remove its finalizer",
+	Options: []Option{
+		{text: "check the conditions of the infrastructure machine: they show what the provider waits for"},
+		{text: "check the log of the infrastructure provider, which must remove its finalizer"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver

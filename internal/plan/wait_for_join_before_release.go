@@ -23,9 +23,9 @@ var waitForJoinBeforeRelease = Rule{
 	Why:      "A server that is released while joining can become a voter before the host is deleted, which costs the quorum.",
 	Step:     MemberRemoval,
 	Next:     "the Machine is released while a placeholder in etcd prevents a join; a server that joins before is removed like every other",
-	Options: []string{
-		"no action is needed while all etcd members are healthy",
-		"do not stop the host, and do not delete the infrastructure machine of a host that runs: the server may become a voter at any moment",
+	Options: []Option{
+		{text: "no action is needed while all etcd members are healthy"},
+		{text: "do not stop the host, and do not delete the infrastructure machine of a host that runs: the server may become a voter at any moment"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver

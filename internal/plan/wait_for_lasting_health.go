@@ -18,9 +18,9 @@ var waitForLastingHealth = Rule{
 	Activity: RollingOut,
 	Why:      "A container in a crash loop is Ready for moments, and a workload may fail only some time after a change.",
 	Next:     "the change of the next server begins, or the rollout slot is released",
-	Options: []string{
-		"if containers restart again and again, correct the spec, or set the spec back",
-		"to wait less, lower spec.rollout.minHealthySeconds or spec.rollout.minHealthySecondsBetweenServers",
+	Options: []Option{
+		{text: "if containers restart again and again, correct the spec, or set the spec back"},
+		{text: "to wait less, lower spec.rollout.minHealthySeconds or spec.rollout.minHealthySecondsBetweenServers"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		required := v.requiredHealth()

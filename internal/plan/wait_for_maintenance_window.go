@@ -17,9 +17,9 @@ var waitForMaintenanceWindow = Rule{
 	Why: "Each server that is replaced or restarted interrupts clients and lowers the failure tolerance for a while. " +
 		"A replacement that has begun is finished, and repairs do not wait.",
 	Next: "outdated servers are replaced or changed in place, one after the other, while the window is open",
-	Options: []string{
+	Options: []Option{
 		noAction,
-		"to begin now, add a window that is open to spec.rollout.windows, or remove the field",
+		{text: "to begin now, add a window that is open to spec.rollout.windows, or remove the field"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		switch {

@@ -17,10 +17,10 @@ var waitForOverdueRestart = Rule{
 	Activity: Restarting,
 	Why:      "A host whose API server does not start can't report. The server needs a repair or a replacement, and no other server may restart.",
 	Next:     "the change ends when the host reports, or when the Machine is deleted",
-	Options: []string{
-		"check RKE2 on the host: journalctl -u rke2-server (" + model.Manual + "operate/in-place-fails.md)",
-		"if the other servers have quorum, delete the Machine; never delete the Machine of the only server",
-		"if the change is the cause, set the spec back first: with the mode Prefer, Drover then replaces the server",
+	Options: []Option{
+		{text: "check RKE2 on the host: journalctl -u rke2-server (" + model.Manual + "operate/in-place-fails.md)"},
+		{deletion: "if the other servers have quorum, delete the Machine"},
+		{text: "if the change is the cause, set the spec back first: with the mode Prefer, Drover then replaces the server"},
 	},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {

@@ -16,7 +16,7 @@ var waitForRestart = Rule{
 	Activity: Restarting,
 	Why:      "Until its host reports, a restarting server can go down at any moment. A join or a removal at that time can cost the quorum.",
 	Next:     "the change ends when the host has reported and the server is healthy",
-	Options:  []string{"a restart that has begun can't be canceled; check the host if it does not report within spec.rollout.inPlace.healthTimeoutSeconds"},
+	Options:  []Option{{text: "a restart that has begun can't be canceled; check the host if it does not report within spec.rollout.inPlace.healthTimeoutSeconds"}},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.switching()

@@ -16,9 +16,9 @@ var waitForRestartedServer = Rule{
 	Activity: Restarting,
 	Why:      "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
 	Next:     "the change ends, and the next server restarts",
-	Options: []string{
-		"if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (" + model.Manual + "operate/in-place-fails.md)",
-		"repair the server (" + model.Manual + "operate/in-place-fails.md), or delete its Machine if the other servers have quorum",
+	Options: []Option{
+		{text: "if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (" + model.Manual + "operate/in-place-fails.md)"},
+		{text: "repair the server (" + model.Manual + "operate/in-place-fails.md)", deletion: ", or delete its Machine if the other servers have quorum"},
 	},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {

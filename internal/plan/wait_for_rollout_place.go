@@ -13,10 +13,10 @@ var waitForRolloutSlot = Rule{
 	Activity: RollingOut,
 	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters. With waves, it reaches only the first wave.",
 	Next:     "the control plane takes a rollout slot, and its rollout begins",
-	Options: []string{
-		"if the wait names a cluster of an earlier wave, run kubectl drover explain for that cluster",
-		"kubectl drover status -A shows the rollouts that have a slot; a rollout with a problem keeps its slot until you repair or revert the rollout",
-		"to get a slot sooner, set spec.rollout.order, or the annotation rollout-order that overrides it, to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed",
+	Options: []Option{
+		{text: "if the wait names a cluster of an earlier wave, run kubectl drover explain for that cluster"},
+		{text: "kubectl drover status -A shows the rollouts that have a slot; a rollout with a problem keeps its slot until you repair or revert the rollout"},
+		{text: "to get a slot sooner, set spec.rollout.order, or the annotation rollout-order that overrides it, to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.lacksSlot() || !v.waitsOnlyForWindowOrSlot() {

@@ -21,9 +21,9 @@ var waitForVirtualIP = Rule{
 	Why:      "If the address of kube-vip is on a server whose API server stops, no client reaches the cluster.",
 	Step:     Quorum,
 	Next:     "another voter leads, then the member is removed or RKE2 restarts",
-	Options: []string{
-		"check the pods of kube-vip on the other servers, and their logs",
-		`to continue although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`,
+	Options: []Option{
+		{text: "check the pods of kube-vip on the other servers, and their logs"},
+		{text: `to continue although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`},
 	},
 	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {

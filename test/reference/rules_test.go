@@ -43,7 +43,7 @@ func writeRule(b *strings.Builder, r plan.Rule) {
 	fmt.Fprintf(b, "- Next: %s.\n", r.Next)
 	for _, option := range r.Options {
 		// Markdown takes <cluster> for HTML.
-		fmt.Fprintf(b, "- You can: %s.\n", manualLink.ReplaceAllString(strings.ReplaceAll(option, "<", `\<`), "[$1]($1$2)"))
+		fmt.Fprintf(b, "- You can: %s.\n", manualLink.ReplaceAllString(strings.ReplaceAll(option.String(), "<", `\<`), "[$1]($1$2)"))
 	}
 	b.WriteString("\n")
 }

@@ -47,7 +47,7 @@ func TestWhatIsSetIsNotAdvised(t *testing.T) {
 		s.Machines[0].Node.Value.Ready = model.ConditionUnknown
 		s.Etcd.Members.Value[0].Answers = model.Unknown[bool]("no route", now)
 		change(&s)
-		return strings.Join(plan.Of(rule).OptionsFor(s), "\n")
+		return strings.Join(plan.Of(rule).OptionsFor(s, model.Wait{}), "\n")
 	}
 	for setting, c := range map[string]struct {
 		rule string

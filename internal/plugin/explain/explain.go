@@ -216,7 +216,7 @@ func Explain(in Input) Explanation {
 	}
 	for _, w := range d.Waits {
 		if w.Rule != plan.OneServerLeavesAtATime {
-			e.Waits = append(e.Waits, Wait{Wait: w, Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why})
+			e.Waits = append(e.Waits, Wait{Wait: in.Reported.withEvidence(w), Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why})
 		}
 	}
 	if upcoming := afterPause(in, d); upcoming.Action != nil {
@@ -260,8 +260,8 @@ func (e *Explanation) describe(in Input, d model.Decision) {
 	s := in.Observation
 	e.expect(s)
 	e.Doing = doing(s, d, *e)
-	e.Next, e.Options = next(s, d, e.State)
-	e.adviseOnVerdict(s)
+	e.Next, e.Options = e.next(in, d)
+	e.adviseOnVerdict(in)
 	e.Runbook = e.runbook(d)
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
 	e.DownForRestart = e.State == InProgress && downForRestart(s)
@@ -386,19 +386,4 @@ func hookBlockingObjects(m model.Machine, prefix string, hooks []model.Hook) []B
 		})
 	}
 	return out
-}
-
-// next returns what follows and what an operator can do, by the deciding rule.
-func next(observed model.Observation, d model.Decision, s State) (string, []string) {
-	entry := plan.Of(d.Rule)
-	if d.Settled() && (s == Blocked || s == InProgress) {
-		return "the next change begins only when every server is healthy", plan.Of(plan.RequireHealthyControlPlane).OptionsFor(observed)
-	}
-	if len(d.Waits) > 0 && d.Action == nil {
-		entry = plan.Of(d.Waits[0].Rule)
-	}
-	if s == Paused {
-		return "no action until the pause ends", []string{"end the pause: spec.paused of the Cluster, or the annotation cluster.x-k8s.io/paused"}
-	}
-	return entry.Next, entry.OptionsFor(observed)
 }

@@ -56,18 +56,18 @@ func (e *Explanation) adviseOnContact() {
 		return
 	}
 	e.Next = "Drover continues when a server responds"
-	e.Options = []string{
+	e.keepMachines(
 		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
-		"check the network, the load balancer, and whether a host has another address (" + model.Manual + "operate/unreachable.md)",
-		"if the servers are lost, create an RKE2Restore (" + model.Manual + "operate/restore.md)",
-	}
+		"check the network, the load balancer, and whether a host has another address ("+model.Manual+"operate/unreachable.md)",
+		"if the servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)",
+	)
 }
 
 func (e *Explanation) block(doing, runbook, next string, options ...string) {
 	e.Doing = doing
 	if e.State != Paused {
 		e.Next = next
-		e.Options = options
+		e.keepMachines(options...)
 		e.blockAsBefore(runbook)
 	}
 }

@@ -59,7 +59,7 @@ func concerns(o BlockingObject, w model.Wait) bool {
 }
 
 // adviseOnVerdict replaces the advice for the current step, if the problem is not that step.
-func (e *Explanation) adviseOnVerdict(s model.Observation) {
+func (e *Explanation) adviseOnVerdict(in Input) {
 	v := e.Verdict
 	if v == nil {
 		return
@@ -69,9 +69,9 @@ func (e *Explanation) adviseOnVerdict(s model.Observation) {
 	switch {
 	case v.Cause == model.CauseUnreachable && !slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Cause == v.Cause }):
 		e.Next = "Drover continues when the manager reaches the cluster"
-		e.Options = []string{"check the network between the manager and the cluster (" + model.Manual + "operate/unreachable.md); do not delete Machines"}
+		e.keepMachines("check the network between the manager and the cluster (" + model.Manual + "operate/unreachable.md); do not delete Machines")
 	case v.Cause == model.CauseHold && v.Rule != plan.HoldRollout:
-		e.Options = []string{"end the pause; do not delete a paused Machine, which may be moving to another management cluster"}
+		e.keepMachines("end the pause; do not delete a paused Machine, which may be moving to another management cluster")
 	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
 		e.Options = []string{"ask the owner of the hook", "if the owner is gone permanently: kubectl annotate machine NAME ANNOTATION-"}
 	case v.Cause == model.CauseWorker:
@@ -82,11 +82,11 @@ func (e *Explanation) adviseOnVerdict(s model.Observation) {
 		}
 	case isHidden && v.Cause == model.CausePrerequisite && len(e.Waits) == 0:
 		e.Next = "running servers are not affected, but no server can be added or replaced"
-		e.Options = []string{"correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile"}
+		e.keepMachines("correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile")
 	case isHidden && v.Cause == model.CauseFailing:
 		e.Options = []string{"correct the cause of the failure: Drover keeps trying (" + model.Manual + "operate/verdict.md#retries)"}
-	case isHidden && len(plan.Of(v.Rule).OptionsFor(s)) > 0:
-		e.Options = plan.Of(v.Rule).OptionsFor(s)
+	case isHidden && len(e.optionsOf(v.Rule, in)) > 0:
+		e.Options = e.optionsOf(v.Rule, in)
 	}
 }
 

@@ -94,7 +94,7 @@ func waitsOf(reported []controlplanev1.Wait) []wait {
 		}
 		shown := wait{Wait: *w.DeepCopy(), Why: rule.Why, Next: rule.Next}
 		if explain.TakesAdvice(report.WaitOf(w)) {
-			shown.Options = rule.OptionsFor(model.Observation{})
+			shown.Options = rule.OptionsFor(model.Observation{}, report.WaitOf(w))
 		} else {
 			shown.Message = explain.Message(report.WaitOf(w))
 			for i := range shown.Blockers {
