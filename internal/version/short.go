@@ -11,11 +11,15 @@ import (
 // pass as a pre-release.
 var short = regexp.MustCompile(`^v?([\d.]+(?:-rc\d+)?)(?:(?:\+rke2)?r(\d+))?$`)
 
-// Short returns the version for a narrow column: 1.36.3 for v1.36.3+rke2r1, and 1.36.3r2 for v1.36.3+rke2r2.
+// Short returns the version for a narrow column: 1.36.3 for v1.36.3+rke2r1, and 1.36.3r2 for v1.36.3+rke2r2. A
+// pre-release other than rcN has no short form.
 func (v Version) Short() string {
 	text := strings.TrimPrefix(v.Kubernetes(), "v")
 	if v.Release != 1 {
 		text += fmt.Sprintf("r%d", v.Release)
+	}
+	if read, _ := ParseShort(text); read != v {
+		return v.String()
 	}
 	return text
 }

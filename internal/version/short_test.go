@@ -12,6 +12,9 @@ func TestWhatIsPrintedIsAccepted(t *testing.T) {
 			}
 		}
 	}
+	if got := must(t, "v1.37.0-alpha+rke2r2").Short(); got != "v1.37.0-alpha+rke2r2" {
+		t.Errorf("a release without a short form is printed as %s", got)
+	}
 	for _, text := range []string{"", "1.36", "r2", "1.36.3r", "1.36.3+k3s1", "1.36.3->1.36.4", "v1.36.3-rke2r2", "latest"} {
 		if v, err := ParseShort(text); err == nil {
 			t.Errorf("%q is read as %s", text, v)
