@@ -3,8 +3,8 @@ package duration
 
 import (
 	"errors"
+	"math/big"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
@@ -50,12 +50,16 @@ func Parse(text string) (time.Duration, bool) {
 		if found == nil || units[found[2]] == 0 {
 			return 0, false
 		}
-		count, err := strconv.ParseFloat(found[1], 64)
-		more := count * float64(units[found[2]])
-		if err != nil || more > float64(longest-length) {
+		// With a float, 4.1 hours would be less than 4h6m.
+		more, ok := new(big.Rat).SetString(found[1])
+		if !ok {
 			return 0, false
 		}
-		length += time.Duration(more)
+		more.Mul(more, big.NewRat(int64(units[found[2]]), 1))
+		if more.Cmp(big.NewRat(int64(longest-length), 1)) > 0 {
+			return 0, false
+		}
+		length += time.Duration(new(big.Int).Quo(more.Num(), more.Denom()).Int64())
 		rest = rest[len(found[0]):]
 	}
 	return length, true

@@ -16,6 +16,7 @@ func TestFlagsAcceptTheNotationOfFields(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"1d": 24 * time.Hour, "3d4h": 76 * time.Hour, "301d": 301 * day, "1.5d": 36 * time.Hour, "12m0s": 12 * time.Minute,
 		"0": 0, "500ms": time.Second / 2, "-1s": -time.Second, "PT4H": 4 * time.Hour, "2 weeks": 2 * week,
+		"4.1 hours": 246 * time.Minute, "0.7d": 1008 * time.Minute, "010d": 10 * day,
 	} {
 		g.Expect(flags.Set("soak", text)).To(Succeed(), text)
 		g.Expect(*soak).To(Equal(want), text)
