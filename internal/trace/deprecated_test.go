@@ -167,6 +167,8 @@ func TestRecordsSurviveDamageAroundThem(t *testing.T) {
 		"zeros":            {good + "\n\x00\x00\x00" + good, "record, record"},
 		"torn in a string": {good[:25] + good + "\n" + good, "line 1: incomplete JSON object, record, record"},
 		"torn at a value":  {`{"v":` + good, "line 1: incomplete JSON object, record"},
+		"torn, then zeros": {good[:25] + "\x00\x00" + good, "line 1: incomplete JSON object, record"},
+		"torn twice":       {good[:6] + good[:3] + good, "line 1: incomplete JSON object, record"},
 		"huge":             {good + "\n" + strings.Repeat("x", 33<<20) + "\n" + good, "record, line 2: the line has more than 32 MiB, and is no record, record"},
 		"long record":      {strings.Replace(good, `"uid":"`, `"uid":"`+strings.Repeat("x", 1<<20), 1), "record"},
 		"UTF-16":           {"\xff\xfe{\x00", "line 1: the file is in UTF-16: convert the file to UTF-8"},

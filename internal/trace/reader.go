@@ -76,7 +76,7 @@ func (r *Reader) Next() (DecisionRecord, error) {
 		return record, nil
 	}
 	// Strings have no bare quotes, so these bytes can only begin a record.
-	if next := bytes.Index(text[1:], []byte(`{"v":`)) + 1; next > 0 && endsEarly(text[:next]) {
+	if next := bytes.Index(text[1:], []byte(`{"v":`)) + 1; next > 0 && isTorn(text[:next]) {
 		r.rest = text[next:]
 		err = ErrIncomplete
 	}
@@ -109,6 +109,12 @@ func (r *Reader) readLine() ([]byte, error) {
 		return nil, LineError{r.line, fmt.Errorf("the line has more than %d MiB, and is no record", maxLine>>20)}
 	}
 	return bytes.Trim(text, " \t\r\n\x00\ufeff"), nil
+}
+
+// isTorn reports whether a text is the start of a record. Zeros of a power failure may follow, and further starts that
+// are too short to be found.
+func isTorn(text []byte) bool {
+	return endsEarly(text[:1+len(bytes.TrimRight(text[1:], "\x00{\"v"))])
 }
 
 // endsEarly reports whether the only fault of a text is its early end.
