@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -27,9 +27,13 @@ type Snapshot struct {
 	Modified time.Time
 }
 
-// endsInNumber matches the names for which RKE2 reports the number as the time, even if that is a year of 8 digits
+// endsInNumber reports whether RKE2 takes the end of a name for the time, even if that is a year of 8 digits
 // (k3s: listLocalSnapshots in pkg/etcd).
-var endsInNumber = regexp.MustCompile(`(^|-)[0-9]+([.]zip)?$`)
+func endsInNumber(name string) bool {
+	last := name[strings.LastIndex(name, "-")+1:]
+	_, err := strconv.ParseInt(strings.TrimSuffix(last, ".zip"), 10, 64)
+	return err == nil
+}
 
 // snapshotRequest never names a bucket, so RKE2 uses only its disk (k3s: pkg/etcd/snapshot_handler.go). Without quorum,
 // RKE2 never answers such a request.
@@ -78,7 +82,7 @@ func (c Client) Snapshots(ctx context.Context) ([]Snapshot, error) {
 			continue
 		}
 		s := Snapshot{Name: item.Spec.SnapshotName, Path: path, Size: item.Status.Size.Value()}
-		if !endsInNumber.MatchString(s.Name) {
+		if !endsInNumber(s.Name) {
 			s.Modified, _ = time.Parse(time.RFC3339, item.Status.CreationTime)
 		}
 		out = append(out, s)

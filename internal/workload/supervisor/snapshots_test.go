@@ -71,3 +71,9 @@ func TestNumberInANameIsNoTimeOfTheFile(t *testing.T) {
 		{"spec":{"snapshotName":"copy-2","location":"file:///b"},"status":{"creationTime":"1970-01-01T00:00:02Z"}}]}`)
 	NewWithT(t).Expect(c.Snapshots(t.Context())).To(Equal([]supervisor.Snapshot{{Name: "restore-a-1959601546838995", Path: "/a"}, {Name: "copy-2", Path: "/b"}}))
 }
+
+func TestNumberTooLongForRKE2KeepsTheTimeOfTheFile(t *testing.T) {
+	c := answering(t, `{"operation":"list","retention":0}`, `{"items":[
+		{"spec":{"snapshotName":"a-20260309090000123456789","location":"file:///a"},"status":{"creationTime":"2026-03-09T09:00:00Z"}}]}`)
+	NewWithT(t).Expect(c.Snapshots(t.Context())).To(ConsistOf(HaveField("Modified", time.Date(2026, 3, 9, 9, 0, 0, 0, time.UTC))))
+}
