@@ -82,7 +82,7 @@ func TestDamagedFiles(t *testing.T) {
 	}
 }
 
-func unzip(t *testing.T, path string) []byte {
+func unzip(t testing.TB, path string) []byte {
 	t.Helper()
 	archive, err := zip.OpenReader(path)
 	if err != nil {
