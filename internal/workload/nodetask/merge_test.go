@@ -89,6 +89,18 @@ func TestMergeChangesOnlyItsKey(t *testing.T) {
 		"empty flow":        {"k: []\n", list("", "a"), "k:\n  - \"a\"\n"},
 		"scalar as list":    {"k: a\n", list("a", "a b"), "k:\n  - \"a\"\n  - \"b\"\n"},
 		"before the plus":   {"k+:\n- mine\n", list("", "a"), "k:\n  - \"a\"\nk+:\n- mine\n"},
+		"key in quotes":     {"a: \"x\nk: old\nb: y\"\n", scalar("old", "new"), "a: \"x\nk: old\nb: y\"\nk: \"new\"\n"},
+		"key in braces":     {"a: {\nk: old\n  }\n", scalar("old", "new"), "a: {\nk: old\n  }\nk: \"new\"\n"},
+		"similar keys":      {"\"k:x\": old\nk': old\n", scalar("old", "new"), "\"k:x\": old\nk': old\nk: \"new\"\n"},
+		"hash in a block":   {"k:\n- a\n- |\n  b\n  # c\n", list("a", "a d"), "k:\n- a\n- |\n  b\n  # c\n- \"d\"\n"},
+		"after a block":     {"a: |\n  x\nk: old\n  # c\n", scalar("old", ""), "a: |\n  x\n# c\n"},
+		"before a tab":      {"k: old\n \t# c\n", scalar("old", "new"), "k: \"new\"\n# c\n"},
+		"types of items":    {"k: [yes, 0644, ~]\n", list("", "a"), "k:\n  - yes\n  - 0644\n  - \"\"\n  - \"a\"\n"},
+		"octal number":      {"k: 0644\n", scalar("0600", "0644"), "k: \"0644\"\n"},
+		"commented null":    {"k: null # c\n", list("", "a"), "k:\n  - \"a\"\n"},
+		"escapes of items":  {"k: [\"a\\e\\Nb\"]\n", list("", "a"), "k:\n  - \"a\\x1b\\x85b\"\n  - \"a\"\n"},
+		"removed if empty":  {"k: \"\"\na: 1\n", scalar("old", ""), "a: 1\n"},
+		"quotes in texts":   {"a: it's\n  \"b\nc: >\n  [\nk: old\n", scalar("old", "new"), "a: it's\n  \"b\nc: >\n  [\nk: \"new\"\n"},
 		"equal numbers":     {"k:\n- 1.0\n- 01\n", list("1", "2"), "k:\n- 1.0\n- 01\n- \"2\"\n"},
 	} {
 		got, failure := merge(t, c.config, c.setting)
@@ -111,11 +123,27 @@ func TestMergeRefusesWhatItCannotKeep(t *testing.T) {
 		"k: {s3cret: old}\n": "form", "k: \"old\n": "form", "k: [old\n": "form", "k:\n  - old\n- s3cret\n": "form", "k:\n- - old\n": "form",
 		"k:\n- old\n  - s3cret\n": "neither", "k:\n- 'old'\n  - s3cret\n": "form", "k: [[old]]\n": "form",
 		"{k: old}\n": "document", "  k: old\n": "document", "k: old\n---\nk: s3cret\n": "document", "<<: {k: s3cret}\n": "document",
+		"---\n---\nk: old\n": "document", "\"\\x6b\": old\n": "document", "a: 1\rk: old\n": "line break", "# a\u2028k: old\n": "line break",
+		"a: 's3cret\nk: old\n": "no end", "k: |-\n  old\n  # s3cret\n": "neither",
 	} {
 		got, failure := merge(t, config, scalar("old", "new"))
 		if got != "" || !strings.Contains(failure, "the key k ") || !strings.Contains(failure, cause) || strings.Contains(failure, "s3cret") {
 			t.Errorf("%q: got %q and %q, want a failure with %q", config, got, failure, cause)
 		}
+	}
+}
+
+func TestShowPrintsWhatRKE2Reads(t *testing.T) {
+	for config, want := range map[string]string{
+		"k: \" a\u00a0\"": "a\n", "k: |\n  a\n": "a\n", "k: [a, b]": "b\n", "k: Yes": "true\n", "k: NULL # c": "", "k: 12": "12\n", "k: '012'": "012\n",
+		"k: \"a\\\n\n  b\"": "a\nb\n",
+	} {
+		if got, failure := show(t, "1", config); got != want || failure != "" {
+			t.Errorf("%q: got %q %s, want %q", config, got, failure, want)
+		}
+	}
+	if got, failure := show(t, "1", "k: 012"); got != "" || !strings.Contains(failure, "in quotes") {
+		t.Errorf("an octal number: got %q and %q", got, failure)
 	}
 }
 
