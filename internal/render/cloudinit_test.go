@@ -96,6 +96,14 @@ func TestInstanceData(t *testing.T) {
 		"{% if v1.region == 'north' %}\nN {{ v1.region }}\n{% else %}\nS\n{% endif %}\n{{ 1 + 1 }}\n": "N north\n2\n",
 		"{% raw %}{{ ds.meta_data.uuid }}{% endraw %}\n{{ '{{' }} x {{ \"}}\" }}":                     "{{ ds.meta_data.uuid }}{{ x }}\n",
 
+		"{% if v1.region %}\n  a\n{% endif %}\nb\n":                   "  a\nb\n",
+		"{% if v1.region %}\r\na\r\n{% endif +%}\r\nb":                "a\n\nb\n",
+		"{# {% if a %} #}\n{% if v1.region %}${#a} ${#}{% endif %}":   "${#a} ${#}\n",
+		"a {%- raw -%} b {% endraw %}{{- v1.region }}":                "ab north\n",
+		"{{ v1.region ~ '\\'s' }} {{ {'a': {'b': v1.region}}.a.b }}":  "north's north\n",
+		"{{ a {{ v1.region }} {{ .a | default \"{{ v1.region }}\" }}": "{{ a north {{ .a | default \"north\" }}\n",
+		"{{ if semverCompare \">=v1.30\" .Version }}":                 "",
+
 		"{{ .Values.a }} {{ $labels.b }} {{- range .c }} {{ printf \"%s\" .d }} {{ ansible }}": "",
 		"{% if a %}{# no comment #}{% endif %} {{ ${{ }} {%":                                   "",
 		"{{ \"ds.meta_data.x\" }} {{ .ds.x }} {{ hostname }}":                                  "",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -27,29 +28,36 @@ type instanceData struct {
 
 // A mark is the number of an expression between two characters for private use, which no text contains. The trim
 // characters represent the whitespace that a tag removes: with a dash, as in {{- name -}}, all whitespace beside the
-// tag, and after a statement the end of the line.
+// tag, and after a statement the end of the line. No tag removes whitespace beyond trimLimit.
 const (
 	markStart, markEnd    = "\uE0DA", "\uE0DB"
 	trimBefore, trimAfter = "\uE0DC", "\uE0DD"
-	trimLine              = "\uE0DE"
+	trimLine, trimLimit   = "\uE0DE", "\uE0DF"
 )
 
 const (
-	rawPattern      = `(?s)\{%[-+]?\s*raw\s*-?%\}(.*?)\{%[-+]?\s*endraw\s*[-+]?%\}`
+	// rawPattern has groups for the first tag, the content and the last tag.
+	rawPattern    = `(?s)(\{%[-+]?\s*raw\s*-?%\})(.*?)(\{%[-+]?\s*endraw\s*[-+]?%\})`
+	quotedPattern = `"(?:[^"\\]|\\[^\x00])*"|'(?:[^'\\]|\\[^\x00])*'`
+	// commentPattern also matches the start of the shell's ${#name}, which begins no comment.
+	commentPattern = `\$\{#|\{#.*?#\}`
+	// spacePattern is whitespace for Python.
+	spacePattern    = `[\s\v\x1c-\x1f\x{85}\pZ]*`
 	instanceAliases = `availability_zone|cloud_id|cloud_name|distro|distro_release|distro_version|instance_id|kernel_release|` +
 		`local_hostname|machine|platform|public_ssh_keys|python_version|region|subplatform|system_platform|unique_id|variant`
 )
 
 var (
 	// rawBlock matches text that Jinja2 does not change.
-	rawBlock = regexp.MustCompile(rawPattern + `\n?`)
-	// rawCommands matches the same in commands, where the line end stays.
-	rawCommands = regexp.MustCompile(rawPattern)
-	// templateTag matches an expression, or a statement such as {% if … %}.
-	templateTag = regexp.MustCompile(`\{\{(?:"[^"]*"|'[^']*'|[^"'{}])(?:"[^"]*"|'[^']*'|[^"'}]|\}[^}])*\}\}|\{%(?:"[^"]*"|'[^']*'|[^"'%]|%[^}])*%\}`)
+	rawBlock = regexp.MustCompile(rawPattern)
+	// templateTag matches an expression, or a statement such as {% if … %}. Outside of quotes, no tag contains another.
+	templateTag = regexp.MustCompile(`\{\{` + bracedPattern(8) + `\}\}|\{%(?:\{?(?:` + quotedPattern + `|[^"'{%])|%)*?%\}`)
+	// templateToken matches what Jinja2 finds in a template, from left to right.
+	templateToken = regexp.MustCompile(rawPattern + `|` + commentPattern + `|` + templateTag.String())
 	// trimmed matches the whitespace that a tag removes. In the cloud-config, cloud-init would also remove line ends and
 	// indentation that YAML needs.
-	trimmed = regexp.MustCompile(`\s*` + trimBefore + `|` + trimAfter + `\s*|` + trimLine + `\n?`)
+	trimmed     = regexp.MustCompile(spacePattern + trimBefore + `|` + trimAfter + spacePattern + `|` + trimLine + `(?:\r?\n)?|` + trimLimit)
+	lastLineEnd = regexp.MustCompile(markEnd + trimLine + `(\r?\n)$`)
 	// writtenBrace matches an expression whose value is a brace, such as {{ '{{' }}.
 	writtenBrace = regexp.MustCompile(`^\{\{-?\s*(?:"([^"]*)"|'([^']*)')\s*-?\}\}$`)
 	// instanceRoot matches the use of a variable with data of the instance. instanceAlias matches the use of a variable
@@ -57,6 +65,15 @@ var (
 	instanceRoot  = regexp.MustCompile(`(?:^|[^\w.$"'])(?:ds|v1|merged_cfg|merged_system_cfg|sys_info)\s*[.\[]`)
 	instanceAlias = regexp.MustCompile(`^\{\{-?\s*(?:` + instanceAliases + `)\s*([|.\[~][^}]*|-)?\}\}$`)
 )
+
+// bracedPattern matches what is between braces, with maps up to a depth.
+func bracedPattern(depth int) string {
+	const part = `(?:` + quotedPattern + `|[^"'{}])`
+	if depth == 0 {
+		return part + `+`
+	}
+	return part + `(?:` + part + `|\{(?:` + bracedPattern(depth-1) + `)?\})*`
+}
 
 // takeFrom returns the settings with marks instead of the expressions for cloud-init. Values of Secrets do not change,
 // unless the value is a complete file of the user.
@@ -131,24 +148,59 @@ func (d *instanceData) takeFromText(text string) string {
 		return text
 	}
 	// If one statement uses data of the instance, the whole text is a template for cloud-init.
-	tags := tagsOf(text)
-	whole, takes := d.isTemplate(tags, nil), d.expressionsOf(tags, false)
-	if whole {
-		takes = func(string) bool { return true }
+	var result string
+	if d.isTemplate(slices.DeleteFunc(templateToken.FindAllString(text, -1), isRaw), nil) {
+		result = templateToken.ReplaceAllStringFunc(text, d.takeToken)
+	} else {
+		takes := d.expressionsOf(tagsOf(text), false)
+		result = outsideRaw(text, func(text string) string { return d.takeTags(text, false, takes) })
 	}
-	result := outsideRaw(text, func(text string) string { return d.takeTags(text, whole, takes) })
-	if rest, ok := strings.CutSuffix(result, trimLine+"\n"); ok {
-		result = rest + "\n" // The last line end belongs to the line before the statement.
+	// The last line end belongs to the line before the statement.
+	return trimmed.ReplaceAllString(lastLineEnd.ReplaceAllString(result, markEnd+"$1"), "")
+}
+
+// takeToken processes a token of a text that is a template as a whole.
+func (d *instanceData) takeToken(token string) string {
+	switch {
+	case token[0] == '$':
+		return token
+	case token[1] == '#':
+		return trimsOf(token, trimLine)
+	case isRaw(token):
+		return rawContent(token)
+	default:
+		return d.takeTags(token, true, func(string) bool { return true })
 	}
-	return trimmed.ReplaceAllString(result, "")
+}
+
+func isRaw(token string) bool { return rawBlock.FindString(token) == token }
+
+func rawContent(block string) string {
+	parts := rawBlock.FindStringSubmatch(block)
+	return trimsOf(parts[1], "") + parts[2] + trimsOf(parts[3], trimLine)
+}
+
+// trimsOf returns the trim characters in place of a tag without output. after applies if the tag ends without a sign.
+func trimsOf(tag, after string) string {
+	before := ""
+	if tag[2] == '-' {
+		before = trimBefore
+	}
+	switch tag[len(tag)-3] {
+	case '-':
+		after = trimAfter
+	case '+':
+		after = ""
+	}
+	return before + trimLimit + after
 }
 
 // outsideRaw changes the text around raw blocks, and replaces each block by its content.
 func outsideRaw(text string, change func(string) string) string {
 	var out strings.Builder
 	last := 0
-	for _, at := range rawBlock.FindAllStringSubmatchIndex(text, -1) {
-		out.WriteString(change(text[last:at[0]]) + text[at[2]:at[3]])
+	for _, at := range rawBlock.FindAllStringIndex(text, -1) {
+		out.WriteString(change(text[last:at[0]]) + rawContent(text[at[0]:at[1]]))
 		last = at[1]
 	}
 	return out.String() + change(text[last:])
@@ -162,7 +214,8 @@ func (d *instanceData) takeTags(text string, whole bool, takes func(tag string) 
 			}
 		}
 		if !takes(tag) {
-			return tag
+			// The quotes in a tag of another tool may contain an expression for cloud-init.
+			return tag[:2] + d.takeTags(tag[2:], true, func(inner string) bool { return !isStatement(inner) && usesInstance(inner) })
 		}
 		before, after := "", ""
 		if tag[2] == '-' {
@@ -173,7 +226,7 @@ func (d *instanceData) takeTags(text string, whole bool, takes func(tag string) 
 			tag = tag[:end] + tag[end+1:]
 			after = trimAfter
 		}
-		if strings.HasPrefix(tag, "{%") {
+		if isStatement(tag) && !strings.HasSuffix(tag, "+%}") {
 			after = cmp.Or(after, trimLine)
 			tag += "{{ '' }}" // The next line end does not follow the statement, and is not removed.
 		}
@@ -227,7 +280,8 @@ func (d *instanceData) restoreInYAML(document string) string {
 	var out strings.Builder
 	// depth is the indentation of the current block literal, which the first line of the block has.
 	depth, first := 0, false
-	for line := range strings.Lines(document) {
+	lines := slices.Collect(strings.Lines(document))
+	for n, line := range lines {
 		indent := len(line) - len(strings.TrimLeft(line, " "))
 		if first {
 			depth = indent
@@ -235,6 +289,10 @@ func (d *instanceData) restoreInYAML(document string) string {
 			depth = 0
 		}
 		first = depth == 0 && blockHeader.MatchString(line)
+		if first && needsIndentation(lines[n:]) {
+			at := strings.LastIndex(line, "|") + 1
+			line = line[:at] + "2" + line[at:]
+		}
 		filter := ""
 		if depth > 0 {
 			filter = "string | indent(" + strconv.Itoa(depth) + ", false, true)"
@@ -254,6 +312,18 @@ func (d *instanceData) restoreInYAML(document string) string {
 		}))
 	}
 	return out.String()
+}
+
+// needsIndentation reports whether the header of a block must state the indentation. YAML would take it from the first
+// line, which may begin with whitespace once a mark is evaluated. A value without a line end loses that whitespace, as
+// a value without quotes does.
+func needsIndentation(block []string) bool {
+	indent, _, marked := strings.Cut(block[1], markStart)
+	if !marked || strings.Trim(indent, " ") != "" {
+		return false
+	}
+	// The key runcmd follows each block.
+	return !strings.HasSuffix(block[0], "-\n") || block[2] == "\n" || strings.HasPrefix(block[2], indent)
 }
 
 // hasTemplate reports whether a template engine would evaluate a part of the content.

@@ -15,10 +15,10 @@ var (
 	// definition matches a statement that defines variables. A group contains the names.
 	definition = regexp.MustCompile(`^\{%[-+]?\s*(?:(?:set|with|macro)\s+([\w\s,(]+)|for\s+([\w\s,()]+?)\s+in\b)`)
 	// variableUse matches a text in quotes, or a name that is no attribute. The group contains the name.
-	variableUse = regexp.MustCompile(`"[^"]*"|'[^']*'|[.$]\w+|(\w+)`)
+	variableUse = regexp.MustCompile(quotedPattern + `|[.$]\w+|(\w+)`)
 	markNumber  = regexp.MustCompile(markStart + `(\d+)` + markEnd)
 	// trimmedSpaces matches what a tag removes in a command. CAPRKE2 writes line ends and tabs as escapes, which stay.
-	trimmedSpaces = regexp.MustCompile(` *` + trimBefore + `|` + trimAfter + ` *|` + trimLine)
+	trimmedSpaces = regexp.MustCompile(` *` + trimBefore + `|` + trimAfter + ` *|` + trimLine + `|` + trimLimit)
 )
 
 // tagsOf returns the tags of a text outside of raw blocks.
@@ -27,6 +27,11 @@ func tagsOf(text string) []string {
 }
 
 func isStatement(tag string) bool { return strings.HasPrefix(tag, "{%") }
+
+// usesInstance reports whether a tag uses data of the instance. A text such as ">=v1.30" does not.
+func usesInstance(tag string) bool {
+	return instanceRoot.MatchString(quotedText.ReplaceAllString(tag, "'' "))
+}
 
 // usedNames returns the names in tags.
 func usedNames(tags ...string) map[string]bool {
@@ -65,7 +70,7 @@ func overlap(a, b map[string]bool) bool {
 // isTemplate reports whether one of the tags is a statement with data of the instance, or with a variable other than own.
 func (d *instanceData) isTemplate(tags []string, own map[string]bool) bool {
 	return slices.ContainsFunc(tags, func(tag string) bool {
-		return isStatement(tag) && (instanceRoot.MatchString(tag) || d.usesVariable(tag, own))
+		return isStatement(tag) && (usesInstance(tag) || d.usesVariable(tag, own))
 	})
 }
 
@@ -89,7 +94,7 @@ var (
 )
 
 var (
-	quotedText = regexp.MustCompile(`"[^"]*"|'[^']*'`)
+	quotedText = regexp.MustCompile(quotedPattern)
 	// nameInTag matches a name. The first group is a dot, or what comes before a filter or test.
 	nameInTag = regexp.MustCompile(`(?:(\.|\||\bis\s+not\b|\bis\b|\bfilter\b)\s*)?\b([A-Za-z_]\w*)`)
 	// assigned matches what follows the name of an argument.
@@ -134,7 +139,7 @@ func (d *instanceData) expressionsOf(tags []string, template bool) func(tag stri
 		switch names := usedNames(tag); {
 		case isStatement(tag):
 			return false
-		case instanceRoot.MatchString(tag):
+		case usesInstance(tag):
 			return true
 		case isOtherSyntax(tag) || overlap(names, own):
 			return false

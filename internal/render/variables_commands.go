@@ -10,7 +10,7 @@ import (
 
 var (
 	// commandToken matches a raw block, the start of the shell's ${#name}, a comment, or a tag within one entry.
-	commandToken  = regexp.MustCompile(rawPattern + `|\$\{#|\{#.*?#\}|` + strings.ReplaceAll(templateTag.String(), "[^", `[^\x00`))
+	commandToken  = regexp.MustCompile(rawPattern + `|` + commentPattern + `|` + strings.ReplaceAll(templateTag.String(), "[^", `[^\x00`))
 	startsWithTag = regexp.MustCompile(`^[\s\x{feff}]*\{[%#]`)
 	// blockStart matches a statement that opens a block. blockPart matches the others of a block, with a group for the end.
 	blockStart = regexp.MustCompile(`^\{%[-+]?\s*(?:(?:if|for|macro|call|filter|with|block)\b|set\s+\w+\s*(?:\||[-+]?%\}))`)
@@ -59,7 +59,7 @@ func readEntries(text string, pre int) []commandEntry {
 	}
 	var open []int
 	eachToken(text, func(i int, token string) string {
-		if token[0] == '$' || token[1] == '#' || rawCommands.MatchString(token) {
+		if token[0] == '$' || token[1] == '#' || isRaw(token) {
 			return ""
 		}
 		entries[i].tags = append(entries[i].tags, token)
@@ -141,7 +141,7 @@ func (d *instanceData) classify(entries []commandEntry) bool {
 		}
 		e.takes = d.expressionsOf(e.tags, template && !e.foreign)
 		if e.evaluated {
-			e.takes = func(tag string) bool { return instanceRoot.MatchString(tag) || !isOtherSyntax(tag) }
+			e.takes = func(tag string) bool { return usesInstance(tag) || !isOtherSyntax(tag) }
 		}
 		for _, tag := range e.tags {
 			takes := e.takes(tag)
@@ -177,8 +177,8 @@ func (d *instanceData) takeFromCommands(in *Input) ([]string, []string) {
 		case token[1] == '#':
 			e.doubtful = e.doubtful || !e.foreign
 			return token
-		case rawCommands.MatchString(token):
-			return rawCommands.ReplaceAllString(token, "$1")
+		case isRaw(token):
+			return rawContent(token)
 		default:
 			return d.takeTags(token, e.evaluated, e.takes)
 		}

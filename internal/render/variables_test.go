@@ -1,6 +1,7 @@
 package render
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -29,6 +30,7 @@ func TestWhoseBraces(t *testing.T) {
 		{pre: []string{"echo {{ v1.region }} {# why #}"}, want: "north\n"},
 		{pre: []string{"{# {% if a %} {% raw %} #}", "x=abc; echo ${#x} {#- it's -#} b{# c #}{# d #}"}, want: "3b\n"},
 		{pre: []string{set, "echo '{% raw %}{# a #}{% endraw %}' '{{ '{#' }} b #}'"}, want: "{# a #} {# b #}\n"},
+		{pre: []string{"echo a {%- raw -%} b {%- endraw -%} c"}, want: "abc\n"},
 		{pre: []string{"echo '{# a #}'"}, want: "{# a #}\n", warns: true},
 		{pre: []string{"echo a{% if not v1.region %}", "echo RAN", "echo RAN{% endif %}"}, want: "a\n"},
 
@@ -84,5 +86,15 @@ func TestValuesWithLines(t *testing.T) {
 	read := cloudInit(t, data)[0]
 	if read.Files["/a"] != "a: |\n  north\nb host-1\n" || read.Document["own"] != "north\nb" || !strings.Contains(string(data), " "+simple+"\n") {
 		t.Errorf("file %q, own %q", read.Files["/a"], read.Document["own"])
+	}
+}
+
+// TestBlocksThatBeginWithWhitespace checks each place of a block in YAML.
+func TestBlocksThatBeginWithWhitespace(t *testing.T) {
+	const line = "{% if v1.region %} a{% endif %}"
+	in := worker()
+	in.Config.AgentConfig.AdditionalUserData.Config = strings.ReplaceAll(`own: [X, [X], {k: X}, "`+line+`"]`, "X", `"`+line+`\nb"`)
+	if got := fmt.Sprintf("%q", cloudInit(t, mustBootstrap(t, in))[0].Document["own"]); got != `[" a\nb" [" a\nb"] map["k":" a\nb"] "a"]` {
+		t.Error(got)
 	}
 }
