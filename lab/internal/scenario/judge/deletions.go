@@ -3,7 +3,6 @@ package judge
 import (
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -14,7 +13,7 @@ func (h history) deletedOnRequest() timeline.Finding {
 	var faults []string
 	deleted := 0
 	for _, e := range h.seen {
-		if e.Kind != timeline.MachineDeleting || e.At.After(h.horizon) || h.creationOf(e.Machine).Role == timeline.Worker {
+		if e.Kind != timeline.MachineDeleting || e.At.After(h.horizon) || h.isWorker(e.Machine) {
 			continue
 		}
 		deleted++
@@ -22,15 +21,14 @@ func (h history) deletedOnRequest() timeline.Finding {
 		case h.isChosen(e):
 		case down && !h.isTakenBack(e):
 			faults = append(faults, fmt.Sprintf("Machine %s was deleted at %s, while its host was down and could come back", e.Machine, clock(e)))
-		case !h.isOutdated(e) && !h.isSurplus(e):
+		case h.mayBeOutdated(e.Machine, e.At):
+		case !h.isSurplus(e):
 			faults = append(faults, fmt.Sprintf("Machine %s was deleted at %s, and was neither outdated nor surplus", e.Machine, clock(e)))
+		case h.sparesOutdated(e):
+			faults = append(faults, fmt.Sprintf("the up-to-date Machine %s was deleted at %s, and an outdated server stayed", e.Machine, clock(e)))
 		}
 	}
 	return finding(RuleDeleted, faults, "%d servers were deleted", deleted)
-}
-
-func (h history) creationOf(machine string) timeline.Event {
-	return last(h.seen, func(e timeline.Event) bool { return e.Kind == timeline.MachineCreated && e.Machine == machine })
 }
 
 // isChosen reports whether the operator or a MachineHealthCheck has chosen this very Machine, or a confirmed restore all.
@@ -52,7 +50,7 @@ func (h history) isDown(deletion timeline.Event) bool {
 // server restarts.
 func (h history) isTakenBack(deletion timeline.Event) bool {
 	before := h.until(deletion.At)
-	since := h.creationOf(deletion.Machine).At
+	since := h.created[deletion.Machine].At
 	if slices.ContainsFunc(before, is(timeline.SpecReverted)) && last(before, is(timeline.SpecReverted, timeline.SpecBroken)).At.After(since.Add(-watchLag)) {
 		return true
 	}
@@ -60,29 +58,29 @@ func (h history) isTakenBack(deletion timeline.Event) bool {
 	return restart.Begins(timeline.StepSwitch) && last(before, is(timeline.ServersRedefined)).At.After(restart.At.Add(-watchLag))
 }
 
-// isOutdated reports whether the spec of the servers has changed during the life of the Machine.
-func (h history) isOutdated(deletion timeline.Event) bool {
-	change := last(h.until(deletion.At.Add(watchLag)), is(timeline.ServersRedefined))
-	return change.Kind != "" && change.At.After(h.creationOf(deletion.Machine).At.Add(-watchLag))
+// sparesOutdated reports whether a healthy server was deleted while an outdated one stayed. The mode Require may keep the
+// outdated server, which is then changed in place.
+func (h history) sparesOutdated(deletion timeline.Event) bool {
+	at := deletion.At
+	if h.mayBeUnhealthy(deletion.Machine, at) || slices.Contains(h.around(at, desires(timeline.Server, timeline.PartMode)), "Require") {
+		return false
+	}
+	return slices.ContainsFunc(h.staying(timeline.Server, at), func(other string) bool {
+		return len(h.certainDifferences(other, at.Add(-watchLag), at.Add(watchLag))) > 0
+	})
 }
 
-// isSurplus reports whether more servers than desired were staying. The provider may not have seen the latest deletions
+// isSurplus reports whether more Machines of the role than desired were staying. The provider may not have seen the latest deletions
 // and the latest number of replicas.
 func (h history) isSurplus(deletion timeline.Event) bool {
-	known := deletion.At.Add(-watchLag)
-	staying, desired := map[string]bool{}, []int{}
+	known, role := deletion.At.Add(-watchLag), roleOf(h.created[deletion.Machine])
+	staying, desired := map[string]bool{}, h.replicas(role, deletion.At)
 	for _, e := range h.until(deletion.At.Add(watchLag)) {
 		switch {
-		case e.Kind == timeline.MachineCreated && e.Role != timeline.Worker && !e.At.After(deletion.At):
+		case e.Kind == timeline.MachineCreated && roleOf(e) == role && !e.At.After(deletion.At):
 			staying[e.Machine] = true
 		case is(timeline.MachineDeleting, timeline.MachineGone)(e) && e.At.Before(known):
 			delete(staying, e.Machine)
-		case e.Kind == timeline.ReplicasSet:
-			if e.At.Before(known) {
-				desired = nil
-			}
-			replicas, _ := strconv.Atoi(e.Detail) // the API server sets a default
-			desired = append(desired, replicas)
 		}
 	}
 	return len(desired) > 0 && len(staying) > slices.Min(desired)

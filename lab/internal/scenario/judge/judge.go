@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -32,6 +33,14 @@ const (
 	RuleNotAgain      = "a reverted change is not tried again"
 	RuleWindowAndSlot = "no server was begun without a window and a slot"
 	RuleInPlace       = "changes in place cost no Machine and no pod"
+
+	RuleDrainedInPlace = "a minor upgrade in place costs no Machine"
+	RuleRestartDrained = "a Node was drained for a minor version or a reboot"
+	RuleWorkerDrained  = "no worker went while its working Node had pods"
+	RuleWorkerKept     = "no worker was deleted or restarted without a reason"
+	RuleSkew           = "no worker had a newer minor version than a server"
+	RuleChecks         = "no rollout passed a failing health check"
+	RuleRepairs        = "no repair waits for a health check"
 )
 
 const subject = "judge"
@@ -46,13 +55,19 @@ type history struct {
 	horizon     time.Time
 	// nodes contains the Node of each Machine.
 	nodes map[string]string
+	// created contains the creation of each Machine.
+	created map[string]timeline.Event
 	// previous contains the result of previousServers.
 	previous map[string]time.Time
 }
 
 // Final returns the findings about a run whose cluster is idle.
 func Final(events []timeline.Event) []timeline.Finding {
-	return findings(events, last(events, func(timeline.Event) bool { return true }).At)
+	return findings(events, endOf(events))
+}
+
+func endOf(events []timeline.Event) time.Time {
+	return last(events, func(timeline.Event) bool { return true }).At
 }
 
 // SoFar returns the violations that are certain while the run continues. The latest Lease of a kubelet shows how far the
@@ -61,21 +76,45 @@ func SoFar(events []timeline.Event) []timeline.Finding {
 	return timeline.Violations(findings(events, last(events, is(timeline.LeaseRenewed)).At.Add(-watchLag)))
 }
 
-func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
+func newHistory(events []timeline.Event, horizon time.Time) history {
 	events = timeline.Apart(events)
 	h := history{seen: events, dated: timeline.Dated(events), horizon: horizon, nodes: timeline.NodesOf(events)}
+	h.created = map[string]timeline.Event{}
+	for _, e := range events {
+		if e.Kind == timeline.MachineCreated {
+			h.created[e.Machine] = e
+		}
+	}
 	h.previous = h.previousServers()
+	return h
+}
+
+func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
+	h := newHistory(events, horizon)
+	servers := h.ofServers()
 	out := []timeline.Finding{
 		h.drained(), h.requested(), h.deletedOnRequest(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless(),
 	}
 	if slices.ContainsFunc(events, is(timeline.ChangeStep, timeline.InPlaceStep)) {
-		out = append(out, h.oneDown(), h.outageAccepted(), h.notAgain(), h.stayedInPlace())
+		out = append(out, servers.oneDown(), h.outageAccepted(), servers.notAgain(), h.stayedInPlace())
 	}
 	if slices.ContainsFunc(events, is(timeline.WindowOrSlotLost, timeline.WindowAndSlotPossible)) {
-		out = append(out, h.followsSchedule())
+		out = append(out, servers.followsSchedule())
 	}
 	if slices.ContainsFunc(events, is(timeline.RotationStep)) {
 		out = append(out, h.rotatedOnce())
+	}
+	if slices.ContainsFunc(events, is(timeline.DrainingStep)) {
+		out = append(out, h.untouched(RuleDrainedInPlace, timeline.DrainingStep, changesMachines))
+	}
+	if slices.ContainsFunc(events, is(timeline.KubeletRuns)) && slices.ContainsFunc(events, is(timeline.ChangeStep)) {
+		out = append(out, h.drainedForRestart())
+	}
+	if h.knowsWorkers() {
+		out = append(out, h.workersDrained(), h.workersKept(), h.skewKept())
+	}
+	if slices.ContainsFunc(events, is(timeline.WorkloadBroken)) {
+		out = append(out, h.followsChecks())
 	}
 	return out
 }
@@ -131,10 +170,7 @@ func (h history) due(kinds ...timeline.Kind) []timeline.Event {
 
 // until returns the events that were seen up to a time.
 func (h history) until(at time.Time) []timeline.Event {
-	if i := slices.IndexFunc(h.seen, func(e timeline.Event) bool { return e.At.After(at) }); i >= 0 {
-		return h.seen[:i]
-	}
-	return h.seen
+	return h.seen[:sort.Search(len(h.seen), func(i int) bool { return h.seen[i].At.After(at) })]
 }
 
 func is(kinds ...timeline.Kind) func(timeline.Event) bool {

@@ -27,17 +27,28 @@ func TestTheJudgeSharesNoCodeWithTheProduct(t *testing.T) {
 var start = time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
 
 // run returns a cluster with the servers a, b and c, and then one event every 10 s for each word kind:server[:detail].
+// A detail may be a version, or object=detail. The prefix worker/ sets the role. servers-redefined also sets a new version.
 func run(words string) []timeline.Event {
 	all := "replicas-set::3 budget-set::1"
 	for _, server := range []string{"a", "b", "c"} {
 		all += strings.ReplaceAll(" machine-created:X member-added:X:voter node-ready:X pod-running:X ", "X", server)
 	}
-	var events []timeline.Event
+	events := []timeline.Event{{At: start, Kind: timeline.PartDesired, Object: timeline.PartVersion, Detail: "v1.36.3"}}
 	for i, word := range strings.Fields(all + words) {
+		word, ofWorkers := strings.CutPrefix(word, "worker/")
 		part := strings.Split(word+"::", ":")
 		e := timeline.Event{
 			At: start.Add(time.Duration(i) * 10 * time.Second), Kind: timeline.Kind(part[0]),
-			Machine: part[1], Node: part[1], Object: part[1], Detail: part[2],
+			Machine: part[1], Node: part[1], Object: part[1], Detail: part[2], Version: "v1.36.3",
+		}
+		if object, detail, ok := strings.Cut(part[2], "="); ok {
+			e.Object, e.Detail = object, detail
+		}
+		if strings.HasPrefix(part[2], "v1.") {
+			e.Version = part[2]
+		}
+		if e.Kind == timeline.ServersRedefined {
+			events = append(events, timeline.Event{At: e.At, Kind: timeline.PartDesired, Object: timeline.PartVersion, Detail: strconv.Itoa(i)})
 		}
 		if part[2] == "node" {
 			e.Object = timeline.NodeDeleted
@@ -51,7 +62,7 @@ func run(words string) []timeline.Event {
 		if e.Rotates(timeline.RotationPrepare) || e.Rotates(timeline.RotationRestart) {
 			e.Round = 1
 		}
-		if part[2] == string(timeline.Worker) {
+		if ofWorkers || part[2] == string(timeline.Worker) {
 			e.Role = timeline.Worker
 		}
 		if revision, ok := strings.CutPrefix(part[2], "r"); ok {

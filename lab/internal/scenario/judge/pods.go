@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -40,12 +41,21 @@ func (h history) drained() timeline.Finding {
 func (h history) budgetHeld() timeline.Finding {
 	var faults []string
 	running, ended := map[string]string{}, 0
+	gone, restored := map[string]bool{}, false
 	for _, e := range h.seen {
 		if e.Kind == timeline.RestoreConfirmed {
-			clear(running)
+			restored = true
+			maps.DeleteFunc(running, func(_, node string) bool { return !h.previous[node].IsZero() })
 		}
-		// Restored data contain pods of previous servers.
-		if e.Kind == timeline.PodRunning && !h.givenUp(e.Node, e.At) {
+		if e.Kind == timeline.MachineGone {
+			gone[h.nodeOf(e.Machine)] = true
+		}
+		// Restored data lack the newer pods of workers. Only a new list shows that, so the event has no revision.
+		if vanished := e.Kind == timeline.PodGone && e.Revision == 0; vanished && restored && h.isWorkerNode(e.Node) {
+			delete(running, e.Object)
+		}
+		// Restored data contain pods of previous Machines.
+		if isPrevious := h.givenUp(e.Node, e.At) || (restored && gone[e.Node]); e.Kind == timeline.PodRunning && !isPrevious {
 			running[e.Object] = e.Node
 		}
 		for pod, node := range running {
@@ -65,6 +75,15 @@ func (h history) budgetHeld() timeline.Finding {
 		}
 	}
 	return finding(RuleBudget, faults, "%d pods ended", ended)
+}
+
+func (h history) isWorkerNode(node string) bool {
+	for machine := range h.created {
+		if h.nodeOf(machine) == node {
+			return h.isWorker(machine)
+		}
+	}
+	return false
 }
 
 // evictedBefore finds an eviction also if its watch was late.

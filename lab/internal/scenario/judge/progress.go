@@ -29,35 +29,49 @@ func Quiet(events []timeline.Event, since, now time.Time) time.Duration {
 // Goal is the state that a cluster must reach.
 type Goal struct {
 	// Since is the time of the operator's last step.
-	Since   time.Time
-	Servers int
+	Since            time.Time
+	Servers, Workers int
 	// Stall is the longest time without progress.
 	Stall time.Duration
 }
 
 // Converges fails if something is missing, and the cluster makes no progress or replaces or restarts servers without end.
 func (g Goal) Converges(events []timeline.Event, missing []string, now time.Time) timeline.Finding {
-	created, advice := 0, 0
-	for _, e := range events {
+	roles, created, restarts, advice := map[string]timeline.Event{}, map[timeline.Role]int{}, map[timeline.Role]int{}, 0
+	for _, e := range withoutRotations(events) {
+		if e.Kind == timeline.MachineCreated {
+			roles[e.Machine] = e
+		}
 		switch {
-		case e.Kind == timeline.MachineCreated && e.At.After(g.Since):
-			created++
 		case e.Kind == timeline.AdviceFollowed:
 			advice++
+		case !e.At.After(g.Since):
+		case e.Kind == timeline.MachineCreated:
+			created[roleOf(e)]++
+		case e.Begins(timeline.StepSwitch):
+			restarts[roleOf(roles[e.Machine])]++
 		}
 	}
-	var faults []string
+	faults := g.stalls(events, missing, now)
+	limit := func(role timeline.Role, desired int) {
+		if created[role] > 2*desired+1 {
+			faults = append(faults, fmt.Sprintf("%d Machines were created for %d %ss after the last step", created[role], desired, role))
+		}
+		if restarts[role] > 2*desired+1 {
+			faults = append(faults, fmt.Sprintf("%d restarts began for %d %ss after the last step", restarts[role], desired, role))
+		}
+	}
+	limit(timeline.Server, g.Servers)
+	limit(timeline.Worker, g.Workers)
+	all := created[timeline.Server] + created[timeline.Worker]
+	return finding(RuleConverges, faults, "with %d new Machines after the last step; advice was followed %d times", all, advice)
+}
+
+func (g Goal) stalls(events []timeline.Event, missing []string, now time.Time) []string {
 	if quiet := Quiet(events, g.Since, now); len(missing) > 0 && quiet > g.Stall {
-		faults = append(faults, fmt.Sprintf("no progress for %s: %s", quiet.Round(time.Second), strings.Join(missing, "; ")))
+		return []string{fmt.Sprintf("no progress for %s: %s", quiet.Round(time.Second), strings.Join(missing, "; "))}
 	}
-	if created > 2*g.Servers+1 {
-		faults = append(faults, fmt.Sprintf("%d Machines were created for %d servers after the last step", created, g.Servers))
-	}
-	restarts := timeline.Count(withoutRotations(events), g.Since, func(e timeline.Event) bool { return e.Begins(timeline.StepSwitch) })
-	if restarts > 2*g.Servers+1 {
-		faults = append(faults, fmt.Sprintf("%d restarts began for %d servers after the last step", restarts, g.Servers))
-	}
-	return finding(RuleConverges, faults, "with %d new Machines after the last step; advice was followed %d times", created, advice)
+	return nil
 }
 
 // revertEnough checks that the operator did not have to delete a Machine whose only fault was a bad spec.

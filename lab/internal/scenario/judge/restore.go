@@ -16,7 +16,9 @@ func (h history) previousServers() map[string]time.Time {
 	for _, e := range h.dated {
 		switch e.Kind {
 		case timeline.MachineCreated:
-			machines = append(machines, e.Machine)
+			if e.Role != timeline.Worker {
+				machines = append(machines, e.Machine)
+			}
 		case timeline.RestoreConfirmed:
 			for _, machine := range machines {
 				previous[h.nodeOf(machine)] = e.At
@@ -45,7 +47,7 @@ func MayBeLost(events []timeline.Event, acknowledged time.Time) bool {
 			asked[e.Object] = e.At
 		case e.Kind == timeline.RestoreConfirmed:
 			from = asked[e.Object]
-		case e.Kind == timeline.MachineCreated && !from.IsZero():
+		case e.Kind == timeline.MachineCreated && e.Role != timeline.Worker && !from.IsZero():
 			if acknowledged.After(from) && acknowledged.Before(e.At) {
 				return true
 			}

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/lab/internal/baremetal"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
@@ -31,6 +32,9 @@ type Machines struct {
 
 	mu    sync.Mutex
 	known map[string]*clusterv1.Machine
+	// configs contains the RKE2Configs by name, and recorded the noted parts of each Machine.
+	configs  map[string]*bootstrapv1.RKE2Config
+	recorded map[string]parts
 	// state contains the conditions of the control plane by type.
 	state map[string]string
 	// spec is the last spec of the control plane, nil before the first.
@@ -41,6 +45,7 @@ type Machines struct {
 // plane object, which has the name of the cluster.
 func FollowMachines(ctx context.Context, c client.WithWatch, cluster client.ObjectKey, controlPlane schema.GroupVersionKind, log *timeline.Log) *Machines {
 	m := &Machines{log: log, cluster: cluster, controlPlane: controlPlane, known: map[string]*clusterv1.Machine{}, state: map[string]string{}}
+	m.configs, m.recorded = map[string]*bootstrapv1.RKE2Config{}, map[string]parts{}
 	m.FollowAt(ctx, c)
 	return m
 }
@@ -50,6 +55,7 @@ func FollowMachines(ctx context.Context, c client.WithWatch, cluster client.Obje
 func (m *Machines) FollowAt(ctx context.Context, c client.WithWatch) {
 	go follow(ctx, c, &clusterv1.MachineList{}, m.machine,
 		client.InNamespace(m.cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: m.cluster.Name})
+	go follow(ctx, c, &bootstrapv1.RKE2ConfigList{}, m.config, client.InNamespace(m.cluster.Namespace))
 	planes := &unstructured.UnstructuredList{}
 	planes.SetGroupVersionKind(m.controlPlane.GroupVersion().WithKind(m.controlPlane.Kind + "List"))
 	go follow(ctx, c, planes, m.plane, client.InNamespace(m.cluster.Namespace))
@@ -93,6 +99,7 @@ func (m *Machines) machine(s seen[*clusterv1.Machine]) {
 	for _, e := range machineEvents(before, s.now, s.gone) {
 		m.log.Append(s.dated(e))
 	}
+	m.noteParts(s.now)
 }
 
 // machineEvents returns the differences between two versions of a Machine. before is nil for the first version.
@@ -202,6 +209,11 @@ func specEvents(before, now map[string]any) (out []timeline.Event) {
 	return out
 }
 
+func hasSlot(plane client.Object) bool {
+	_, has := plane.GetAnnotations()[controlplanev1.RolloutPlaceAnnotation]
+	return has
+}
+
 // plane notes changes of the control plane's spec and conditions.
 func (m *Machines) plane(s seen[*unstructured.Unstructured]) {
 	if s.gone || s.now.GetName() != m.cluster.Name {
@@ -210,8 +222,12 @@ func (m *Machines) plane(s seen[*unstructured.Unstructured]) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	spec, _, _ := unstructured.NestedMap(s.now.Object, "spec")
-	for _, e := range specEvents(m.spec, spec) {
+	desired := desiredParts(spec).since(desiredParts(m.spec), timeline.Event{Kind: timeline.PartDesired, Role: timeline.Server})
+	for _, e := range append(specEvents(m.spec, spec), desired...) {
 		m.log.Append(e)
+	}
+	if s.before != nil && hasSlot(s.before) && !hasSlot(s.now) {
+		m.log.Append(timeline.Event{Kind: timeline.SlotReleased})
 	}
 	m.spec = spec
 	list, err := conditions.UnstructuredGetAll(s.now)

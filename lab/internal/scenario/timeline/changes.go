@@ -6,6 +6,7 @@ import "time"
 const (
 	StepPrepare   = "Prepare"
 	StepAnnounce  = "Announce"
+	StepDrain     = "Drain"
 	StepSwitch    = "Switch"
 	StepEnded     = "Ended"
 	NoChange      = "none"

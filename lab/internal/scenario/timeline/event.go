@@ -27,10 +27,20 @@ const (
 	MachineGone Kind = "machine-gone"
 	// ControlPlaneState: a condition of the control plane changed (Object = type, Detail = "status reason: message").
 	ControlPlaneState Kind = "control-plane"
-	// ReplicasSet: the spec of the control plane has its first or another number of replicas (Detail = number).
+	// ReplicasSet: the spec of the control plane has its first or another number of replicas (Detail = number). With the
+	// Role Worker, the spec is that of the MachineDeployment.
 	ReplicasSet Kind = "replicas-set"
 	// ServersRedefined: the spec of the control plane has changed in more than the number of servers and the surge.
 	ServersRedefined Kind = "servers-redefined"
+	// PartDesired: a part of the spec has its first or another value (Role, Object = part, Detail = value). PartRecorded:
+	// the same for a Machine or its RKE2Config (Machine instead of Role).
+	PartDesired  Kind = "part-desired"
+	PartRecorded Kind = "part-recorded"
+	// SlotReleased: the control plane no longer has its rollout slot.
+	SlotReleased Kind = "slot-released"
+	// KubeletRuns: a kubelet reports its first or another version (Node, Version). HostRebooted: another boot ID (Node).
+	KubeletRuns  Kind = "kubelet-runs"
+	HostRebooted Kind = "host-rebooted"
 	// NodeReady and NodeNotReady: the Node's Ready condition changed (Node, Detail = reason).
 	NodeReady    Kind = "node-ready"
 	NodeNotReady Kind = "node-not-ready"
@@ -95,6 +105,12 @@ const (
 	// InPlaceStep: the cluster is idle, its mode is not Never, and the operator begins a step that needs no
 	// replacement (Object = step).
 	InPlaceStep Kind = "in-place-step"
+	// DrainingStep: the same for a step that needs a drain.
+	DrainingStep Kind = "draining-step"
+	// WorkloadBroken: the operator has broken the workload of a health check (Detail = Idle in an idle cluster).
+	// WorkloadHealed: the workload may work again.
+	WorkloadBroken Kind = "workload-broken"
+	WorkloadHealed Kind = "workload-healed"
 	// SpecChanged: the operator has changed the control plane.
 	SpecChanged Kind = "spec-changed"
 	// ChangeStep: the record of a change in place has another step (Machine, Node, Object = step). ChangeState: the step
@@ -116,6 +132,9 @@ const (
 
 // NodeDeleted is the fault of an operator who deletes the Node of a server.
 const NodeDeleted = "node deleted"
+
+// Idle is the Detail of a step in a cluster that has its desired state.
+const Idle = "idle"
 
 // Event is one observation.
 type Event struct {

@@ -45,7 +45,7 @@ func tenantsOf(events []Event) map[string][]tenant {
 			created.note(e.Machine, e.At)
 		case e.Kind == MachineHosted, e.Kind == MachineJoined:
 			named.note(e.Machine, e.At)
-		case e.Kind == MachineGone, e.Kind == MachineStep && phaseOfStep[e.Object] == Deleting:
+		case e.ReleasesHost():
 			released.note(e.Machine, e.At)
 		}
 	}

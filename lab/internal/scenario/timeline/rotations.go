@@ -5,6 +5,7 @@ const (
 	RotationPrepare   = "Prepare"
 	RotationCall      = "Call"
 	RotationRestart   = "Restart"
+	RotationWorkers   = "Workers"
 	RotationCompleted = "Completed"
 )
 
