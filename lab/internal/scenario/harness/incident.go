@@ -65,7 +65,8 @@ func (c *Cluster) WaitNodesSettled(ctx context.Context) {
 }
 
 func (c *Cluster) settledOn(n *corev1.Node) bool {
-	if strings.HasPrefix(n.Name, c.Spec.Name+"-workers-") {
+	// On a host of a pool, a Node does not have the name of its Machine.
+	if strings.HasPrefix(cmp.Or(n.Annotations[clusterv1.MachineAnnotation], n.Name), c.Spec.Name+"-workers-") {
 		return true
 	}
 	if c.Spec.Datastore != "" {

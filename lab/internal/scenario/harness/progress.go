@@ -60,6 +60,7 @@ var plainLines = map[timeline.Kind]string{
 	timeline.MachineDeleting: "deletion asked",
 	timeline.AddressTaken:    "has the virtual address",
 	timeline.AddressDropped:  "has dropped the virtual address",
+	timeline.HostRebooted:    "its host has rebooted",
 	timeline.MachineGone:     "machine is gone",
 }
 

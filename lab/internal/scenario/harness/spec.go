@@ -49,6 +49,8 @@ type Spec struct {
 	Servers, Workers int
 	Version          string
 	MaxSurge         int
+	// PodsOnWorkers makes CoverServers cover the workers too, with the same budget.
+	PodsOnWorkers bool
 	// DrainSeconds bounds the drain of a machine; 0 means no limit.
 	DrainSeconds int
 	// NodeGraceSeconds is the time after which a Node without a heartbeat is not Ready; 0 for the default.
@@ -300,11 +302,14 @@ func (s Spec) workers() client.Object {
 		}},
 	}
 	if s.InPlace != "" {
-		spec["rollout"] = Fields{"strategy": Fields{
-			"type": "RollingUpdate", "rollingUpdate": Fields{"maxSurge": int64(0), "maxUnavailable": int64(1)},
-		}}
+		spec["rollout"] = WorkerRollout(0)
 	}
 	return Object(MachineDeploymentKind, s.Name+"-workers", spec)
+}
+
+// WorkerRollout returns spec.rollout of a MachineDeployment with a surge of 0 or 1. Changes in place need 0.
+func WorkerRollout(surge int64) Fields {
+	return Fields{"strategy": Fields{"type": "RollingUpdate", "rollingUpdate": Fields{"maxSurge": surge, "maxUnavailable": 1 - surge}}}
 }
 
 // FixedHosts are all the hosts there are: a server can only be replaced by one of the same name.

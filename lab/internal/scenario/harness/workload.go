@@ -96,16 +96,24 @@ func (c *Cluster) CoverServers(ctx context.Context) {
 	c.Run.Note("running a pod on each server, with a disruption budget")
 	budget := SlowBudget()
 	budget.Spec.MaxUnavailable, budget.Spec.MinAvailable = nil, ptr.To(intstr.FromInt32(1))
-	Create(ctx, c.Workload, budget, slowDeployment(CoverPods, trapSlack+1))
+	pods := slowDeployment(CoverPods, trapSlack+1)
+	if c.Spec.PodsOnWorkers {
+		pods.Spec.Template.Spec.NodeSelector = nil
+	}
+	Create(ctx, c.Workload, budget, pods)
 	c.WaitPods(ctx)
 }
 
 // WaitPods waits until the slow pods of all servers are ready.
 func (c *Cluster) WaitPods(ctx context.Context) {
+	pods := c.Spec.Servers
+	if c.Spec.PodsOnWorkers {
+		pods += c.Spec.Workers
+	}
 	Require(c.Run.WaitFor(ctx, "the slow pods", func(ctx context.Context) (bool, string, error) {
 		d := &appsv1.Deployment{}
 		err := c.Workload.Get(ctx, client.ObjectKey{Namespace: Namespace, Name: "slow"}, d)
-		return d.Status.ReadyReplicas == int32(c.Spec.Servers), fmt.Sprintf("%d ready", d.Status.ReadyReplicas), err
+		return d.Status.ReadyReplicas == int32(pods), fmt.Sprintf("%d ready", d.Status.ReadyReplicas), err
 	}))
 }
 

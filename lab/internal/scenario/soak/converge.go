@@ -21,25 +21,34 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// converge waits until the cluster has its desired state, and follows the provider's advice if the cluster rests before.
+// converge waits until the cluster has its desired state.
 func (o *operator) converge(ctx context.Context) {
-	goal := judge.Goal{Since: time.Now(), Servers: o.Spec.Servers, Stall: o.stall}
+	began := time.Now()
+	o.reach(ctx, o.differences, judge.Goal.Converges)
+	o.Run.Figure(timeline.Took("from the last step to the desired state", time.Since(began)))
+}
+
+type goalCheck func(goal judge.Goal, events []timeline.Event, missing []string, now time.Time) timeline.Finding
+
+// reach waits until nothing is missing, and follows the provider's advice if the cluster rests before.
+func (o *operator) reach(ctx context.Context, differences func(context.Context) []string, check goalCheck) {
+	goal := judge.Goal{Since: time.Now(), Servers: o.Spec.Servers, Workers: o.Spec.Workers, Stall: o.stall}
 	var verdict timeline.Finding
 	o.poll(ctx, func(look context.Context) bool {
-		missing := o.differences(look)
+		missing := differences(look)
 		if quiet := o.quiet(goal.Since); len(missing) > 0 && quiet > lullTime {
 			if m, advice := o.advised(look, quiet); m != nil {
 				o.Run.Note("following the advice: %s", advice)
 				o.Run.Log.Append(timeline.Event{Kind: timeline.AdviceFollowed, Machine: m.Name, Detail: advice})
 				o.remove(ctx, m)
 			}
+			o.unblock(ctx)
 		}
-		verdict = goal.Converges(o.Run.Log.Events(), missing, time.Now())
+		verdict = check(goal, o.Run.Log.Events(), missing, time.Now())
 		o.demand(verdict)
 		return len(missing) == 0
 	})
 	o.Run.Add(verdict)
-	o.Run.Figure(timeline.Took("from the last step to the desired state", time.Since(goal.Since)))
 }
 
 // differences lists what differs from the desired state, with the provider's waits. A failed read is a difference.
@@ -62,7 +71,11 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		}
 		out = append(out, harness.Must(o.Missing(ctx, o.Spec.Servers, o.Spec.Version))...)
 		if len(out) == 0 {
-			out = o.serverFaults(ctx)
+			out = slices.Concat(o.serverFaults(ctx), o.workerFaults(ctx))
+		}
+		// Another provider may add to the configuration of a Machine.
+		if len(out) == 0 && o.Run.Installed == nil {
+			out = judge.Outdated(o.Run.Log.Events())
 		}
 		if len(out) == 0 {
 			out = o.notRebooted(ctx)

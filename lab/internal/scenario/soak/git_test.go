@@ -80,6 +80,13 @@ func TestTheSecondWriterPutsObjectsBack(t *testing.T) {
 	g.Expect(order.GetUID()).NotTo(Equal(previous))
 	g.Expect(harness.TextAt(order, "spec", "acceptLossSince")).To(Equal(since))
 
+	g.Expect(repository.Edit(ctx, order, harness.Annotation("note", "from Git"))).To(Succeed())
+	g.Expect(r.Management.Get(ctx, client.ObjectKeyFromObject(order), order)).To(Succeed())
+	g.Expect(order.GetAnnotations()).To(HaveKey("note"))
+	g.Expect(repository.Edit(ctx, order, harness.Annotation("note", nil))).To(Succeed())
+	g.Expect(r.Management.Get(ctx, client.ObjectKeyFromObject(order), order)).To(Succeed())
+	g.Expect(order.GetAnnotations()).To(BeEmpty(), "a field that leaves Git is removed")
+
 	repository.Remove(order)
 	g.Expect(r.Management.Delete(ctx, order)).To(Succeed())
 	g.Expect(repository.Sync(ctx)).To(Succeed())

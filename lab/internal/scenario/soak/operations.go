@@ -28,6 +28,8 @@ type operation struct {
 	weight int
 	// useful reports whether a random list may continue with this step; nil means always.
 	useful func(in intent, argument string) bool
+	// fits is the same for a list into which additions are inserted.
+	fits func(in intent, argument string) bool
 	// undoes names the operations whose effect ends. After the last step, the operator undoes all of these.
 	undoes []string
 	// needs names the operations of which one must come earlier.
@@ -39,11 +41,15 @@ type operation struct {
 
 type action func(o *operator, ctx context.Context, argument string)
 
-var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations, gitOperations, scheduleOperations, siteOperations)
+// operations ends with the checked workload, which must heal last: until then, only the check can block a repair.
+var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations, gitOperations, scheduleOperations, siteOperations,
+	workerOperations, []operation{driftOperation}, checkOperations)
 
 var clusterOperations = []operation{
 	{name: "upgrade", weight: 3, do: (*operator).nextVersion},
-	{name: "bad", arguments: slices.Sorted(maps.Keys(harness.Mistakes)), weight: 6, useful: without("bad"), do: (*operator).mistype},
+	{name: "minor", fits: notInPlaceWith("bad"), do: (*operator).nextMinor},
+	{name: "bad", arguments: slices.Sorted(maps.Keys(harness.Mistakes)), weight: 6, useful: without("bad"), do: (*operator).mistype,
+		fits: notInPlaceWith("minor")},
 	{name: "revert", weight: 12, undoes: []string{"bad"}, do: (*operator).revert},
 	{name: "scale", arguments: []string{"1", "2", "3"}, weight: 4, do: (*operator).setReplicas,
 		useful: func(in intent, to string) bool { return to != in["scale"] && in["surge"] == "1" }},
@@ -56,7 +62,7 @@ var clusterOperations = []operation{
 	{name: "cut", arguments: targets, weight: 3, useful: tolerated, do: untilHealed(control.Cut, control.Heal)},
 	{name: "destroy", arguments: targets, weight: 1, useful: tolerated, do: (*operator).destroy},
 	{name: "reboot", arguments: targets, weight: 2, useful: without(hostFaults...), do: (*operator).reboot},
-	{name: "heal", weight: 4, undoes: []string{"kill", "cut"}, do: (*operator).heal},
+	{name: "heal", weight: 4, undoes: []string{"kill", "cut", "fail-worker"}, do: (*operator).heal},
 	{name: "health-check", weight: 2, useful: without("health-check", "remediate"), do: (*operator).checkHealth},
 	{name: "remediate", arguments: targets, weight: 2, do: (*operator).mark},
 	{name: "protect", weight: 2, useful: without("protect"), do: setBudget(harness.CoverPods)},
@@ -77,6 +83,11 @@ var hostFaults = []string{"kill", "cut", "destroy", "delete-node"}
 
 func without(names ...string) func(intent, string) bool {
 	return func(in intent, _ string) bool { return !in.has(names...) }
+}
+
+// notInPlaceWith keeps a bad change and a minor upgrade apart, because a host does not revert a new minor version.
+func notInPlaceWith(name string) func(intent, string) bool {
+	return func(in intent, _ string) bool { return !in.has("in-place") || !in.has(name) }
 }
 
 func tolerated(in intent, _ string) bool { return in["scale"] == "3" && !in.has(hostFaults...) }
@@ -111,8 +122,16 @@ func (o *operator) revert(ctx context.Context, _ string) {
 }
 
 func (o *operator) nextVersion(ctx context.Context, _ string) {
-	o.Spec.Version = harness.NextRevision(o.Spec.Version)
-	o.setPlane(ctx, harness.Fields{"spec": harness.Fields{"version": o.Spec.Version}})
+	o.setVersion(ctx, harness.NextRevision(o.Spec.Version))
+}
+
+func (o *operator) nextMinor(ctx context.Context, _ string) { o.setVersion(ctx, harness.VersionMinor) }
+
+// setVersion changes servers and workers at once, as one commit does. The order is up to the providers.
+func (o *operator) setVersion(ctx context.Context, version string) {
+	o.Spec.Version = version
+	o.setPlane(ctx, harness.Fields{"spec": harness.Fields{"version": version}})
+	o.setWorkers(ctx, harness.Fields{"template": harness.Fields{"spec": harness.Fields{"version": version}}})
 }
 
 func (o *operator) setReplicas(ctx context.Context, to string) {

@@ -41,6 +41,10 @@ type operator struct {
 	args    []string
 	stall   time.Duration
 
+	// checks is true if rollouts have a health check.
+	checks bool
+
+	intent intent
 	// acted is the beginning of the last step that was no wait.
 	acted    time.Time
 	remedies map[*clusterv1.Machine]control.Fault
@@ -62,10 +66,10 @@ type operator struct {
 
 // play plays the steps, undoes what holds the cluster up, and records the findings about the converged cluster.
 func (o *operator) play(ctx context.Context, steps []step) {
-	o.acted, o.remedies = time.Now(), map[*clusterv1.Machine]control.Fault{}
+	o.intent, o.acted, o.remedies = intent{}, time.Now(), map[*clusterv1.Machine]control.Fault{}
 	o.Clients.Unexpected = func(w probe.Write) bool { return judge.MayBeLost(o.Run.Log.Events(), w.At) || o.lost.Contain(w.At) }
 	o.inPlace = contains(steps, "in-place")
-	if o.inPlace || contains(steps, "rotate", "reboot-all", "restore-on-host") {
+	if o.inPlace || o.Spec.PodsOnWorkers || contains(steps, "rotate", "reboot-all", "restore-on-host") {
 		o.Machines.FollowPorts(ctx, o.Run.Lab.DialContext)
 	}
 	if contains(steps, "rotate") {
@@ -73,21 +77,40 @@ func (o *operator) play(ctx context.Context, steps []step) {
 		endSecrets := rotations.FollowSecrets(ctx, o.Cluster)
 		defer func() { rotations.CheckReadable(o.Cluster, endSecrets(), 1) }()
 	}
-	in := intent{}
+	probe.FollowKubelets(ctx, o.Workload, o.Run.Log)
+	if o.Spec.PodsOnWorkers {
+		probe.FollowWorkers(ctx, o.Run.Management, harness.Namespace, o.Run.Log)
+	}
+	o.checks = o.checks || hasAny(steps, checkOperations)
+	if o.checks {
+		o.useChecks(ctx)
+	}
 	for _, s := range steps {
 		op := harness.Must(findOperation(s.name))
 		o.Run.Note("step %s", s)
-		if !slices.Contains([]string{"sleep", "wait", "expect"}, s.name) {
+		if !s.waits() {
 			o.begin(ctx, op, s.argument)
 		}
 		op.do(o, ctx, s.argument)
-		in.take(op, s.argument)
+		o.intent.take(op, s.argument)
 	}
+	o.undoAll(ctx)
+	o.converge(ctx)
+	o.Run.Figure(timeline.Took("from the first change to a complete cluster", time.Since(o.Began)))
+	o.checkRotations(ctx)
+	o.Finish(ctx)
+	o.Run.Add(judge.Final(o.Run.Log.Events())...)
+	o.DrawPage(o.Spec.Name)
+}
+
+// undoAll ends all faults, and makes the spec one that the cluster can reach.
+func (o *operator) undoAll(ctx context.Context) {
 	for _, op := range operations {
-		if in.has(op.undoes...) {
+		if o.intent.has(op.undoes...) {
 			o.Run.Note("after the last step: %s", op.name)
 			o.begin(ctx, op, "")
 			op.do(o, ctx, "")
+			o.intent.take(op, "")
 		}
 	}
 	if o.Spec.Servers == 1 && o.Spec.MaxSurge == 0 {
@@ -99,12 +122,11 @@ func (o *operator) play(ctx context.Context, steps []step) {
 		o.setRebootAfter(ctx, nil)
 		o.bootIDs = nil
 	}
-	o.converge(ctx)
-	o.Run.Figure(timeline.Took("from the first change to a complete cluster", time.Since(o.Began)))
-	o.checkRotations(ctx)
-	o.Finish(ctx)
-	o.Run.Add(judge.Final(o.Run.Log.Events())...)
-	o.DrawPage(o.Spec.Name)
+	if o.Spec.Servers == 2 && o.Spec.InPlace == changes.RequireInPlace {
+		o.Run.Note("after the last step: two servers can't change in place")
+		o.Run.Log.Append(timeline.Event{Kind: timeline.ChangingStep, Object: "in-place"})
+		o.setMode(ctx, changes.Prefer)
+	}
 }
 
 // begin tells the judge whether a step may change servers. After a harmless step in a cluster that is not idle,
@@ -112,18 +134,25 @@ func (o *operator) play(ctx context.Context, steps []step) {
 func (o *operator) begin(ctx context.Context, op operation, argument string) {
 	o.acted = time.Now()
 	o.noteStep(op.name)
-	look, cancel := context.WithTimeout(ctx, harness.LookTimeout)
-	defer cancel()
 	kind := timeline.ChangingStep
 	switch {
 	case op.harmless:
 		kind = timeline.HarmlessStep
 	case o.replacesNothing(step{op.name, argument}):
 		kind = timeline.InPlaceStep
+	case op.name == "minor" && o.replacesNothing(step{"upgrade", ""}):
+		o.Run.Log.Append(timeline.Event{Kind: timeline.ChangingStep, Object: op.name})
+		kind = timeline.DrainingStep
 	}
-	if kind == timeline.ChangingStep || (len(o.remedies) == 0 && len(o.differences(look)) == 0) {
+	if kind == timeline.ChangingStep || o.isIdle(ctx) {
 		o.Run.Log.Append(timeline.Event{Kind: kind, Object: op.name})
 	}
+}
+
+func (o *operator) isIdle(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, harness.LookTimeout)
+	defer cancel()
+	return len(o.remedies) == 0 && len(o.differences(ctx)) == 0
 }
 
 // poll returns when done is true, and ends the run at the first violation.
@@ -171,8 +200,18 @@ func (o *operator) set(ctx context.Context, c client.Client, object client.Objec
 	})
 }
 
+// editPlane changes the spec in Git, if there is a second writer. Annotations are set as with kubectl.
+func (o *operator) editPlane(ctx context.Context, change harness.Fields) {
+	plane := o.PlaneAt(harness.ControlPlaneKind.Version)
+	if o.git == nil || change["spec"] == nil {
+		o.set(ctx, o.Run.Management, plane, change)
+		return
+	}
+	o.retry(ctx, func(ctx context.Context) error { return o.git.Edit(ctx, plane, change) })
+}
+
 func (o *operator) setPlane(ctx context.Context, change harness.Fields) {
-	o.set(ctx, o.Run.Management, o.PlaneAt(harness.ControlPlaneKind.Version), change)
+	o.editPlane(ctx, change)
 	o.Run.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
 }
 

@@ -43,6 +43,8 @@ func (o *operator) replacesNothing(s step) bool {
 		return s.argument == changes.RequireInPlace || (s.argument == changes.Prefer && o.Spec.InPlace != changes.RequireInPlace)
 	case !changesInPlace(o.Spec.InPlace):
 		return false
+	case s.isChange() && o.Spec.Servers == 2 && o.Spec.InPlace == changes.Prefer:
+		return false // a restart would cost the quorum
 	case s.name == "bad" && o.Spec.InPlace == changes.RequireInPlace:
 		return true
 	}
@@ -54,6 +56,11 @@ func (o *operator) replacesNothing(s step) bool {
 func (o *operator) setMode(ctx context.Context, mode string) {
 	o.Spec.InPlace = mode
 	o.setPlane(ctx, harness.Fields{"spec": changes.InPlaceMode(mode)})
+	rollout := harness.WorkerRollout(1)
+	if changesInPlace(mode) {
+		rollout = harness.WorkerRollout(0)
+	}
+	o.setWorkers(ctx, harness.Fields{"rollout": rollout})
 }
 
 func (o *operator) nextSetting(ctx context.Context, _ string) {

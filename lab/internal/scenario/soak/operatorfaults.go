@@ -88,9 +88,13 @@ func (o *operator) inject(ctx context.Context, target, fault string, voters int,
 		return
 	}
 	m := o.choose(machines, target)
+	o.beginFault(m, fault)
+	cause(m)
+}
+
+func (o *operator) beginFault(m *clusterv1.Machine, fault string) {
 	o.Run.Note("%s: %s", m.Name, fault)
 	o.Run.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: m.Name, Node: m.Status.NodeRef.Name, Object: fault})
-	cause(m)
 }
 
 // endFault ends the fault of a host, unless the host was deleted meanwhile.

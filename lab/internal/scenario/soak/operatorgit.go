@@ -10,6 +10,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -29,6 +30,9 @@ var gitOperations = []operation{
 		needs: []string{"snapshot", "rotate"}, do: (*operator).deleteSynced,
 		useful: func(in intent, creator string) bool { return in.has(creator) && !in.has("pause") }},
 }
+
+// driftOperation is an addition, so that the seeds of --git alone keep their lists.
+var driftOperation = operation{name: "drift", fits: without("bad"), do: (*operator).drift}
 
 // gitFavorites make the steps more frequent that conflict with the second writer.
 var gitFavorites = []operation{
@@ -66,7 +70,7 @@ func gitPauses(steps []step) func() time.Duration {
 	return func() time.Duration { return pick(random, pauses) }
 }
 
-// useGit starts the second writer with the Secrets that a user may bring.
+// useGit starts the second writer with the control plane, and the Secrets that a user may bring.
 func (o *operator) useGit(ctx context.Context, steps []step) (stop func()) {
 	var secrets []string
 	for _, suffix := range []string{"token", "token-agent", "ca", "cca", "etcd", "peer-etcd"} {
@@ -76,7 +80,21 @@ func (o *operator) useGit(ctx context.Context, steps []step) (stop func()) {
 		secrets = append(secrets, harness.BackupSecret)
 	}
 	o.git, stop = gitops.Start(ctx, o.Run, secrets, gitPauses(steps))
+	o.git.Commit(o.Spec.PlaneObject().(*unstructured.Unstructured))
+	o.retry(ctx, o.git.Sync)
 	return stop
+}
+
+// drift changes a setting without a commit, and waits until the second writer has set the spec back.
+func (o *operator) drift(ctx context.Context, _ string) {
+	const flag = "node-monitor-grace-period=31s"
+	o.set(ctx, o.Run.Management, o.PlaneAt(harness.ControlPlaneKind.Version), harness.Fields{"spec": harness.Fields{
+		"serverConfig": harness.Fields{"kubeControllerManager": harness.Fields{"extraArgs": []any{flag}}},
+	}})
+	o.Run.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
+	harness.Require(o.waitFor(ctx, "the spec of Git", func(ctx context.Context) (bool, string, error) {
+		return !slices.Contains(o.TypedPlane(ctx).Spec.ServerConfig.KubeControllerManager.ExtraArgs, flag), "the spec has " + flag, nil
+	}))
 }
 
 // checkGit records that the management cluster accepts all manifests.

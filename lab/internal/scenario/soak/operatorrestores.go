@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
@@ -43,6 +45,8 @@ type backups struct {
 	names int
 	// newestSnapshot is the name of an RKE2Snapshot, and newestFile is its file.
 	newestSnapshot, newestFile string
+	// savedWorkers are the workers that had a Node before the newest snapshot.
+	savedWorkers []string
 	// latest is the last request that was canceled or completed, and restored the last one that was completed.
 	latest, restored request
 }
@@ -56,6 +60,7 @@ func (b *backups) nextName(prefix string) string {
 func (o *operator) snapshot(ctx context.Context, _ string) {
 	name := o.nextName("snapshot")
 	o.sleep(ctx, "1s") // the first step has no earlier writes otherwise
+	o.savedWorkers = harness.MachineNames(slices.DeleteFunc(o.Workers(ctx), func(m clusterv1.Machine) bool { return !m.Status.NodeRef.IsDefined() }))
 	o.Run.Log.Append(timeline.Event{Kind: timeline.SnapshotAsked, Object: name})
 	o.newestSnapshot, o.newestFile = name, restores.TakeSnapshot(ctx, o.Cluster, name, o.waitFor)
 	o.git.Commit(harness.Object(harness.SnapshotKind, name, harness.Fields{"clusterName": o.Spec.Name}))
@@ -101,6 +106,7 @@ func (o *operator) discard(ctx context.Context, object client.Object) {
 func (o *operator) restoreNewest(ctx context.Context, _ string) {
 	order := o.ask(ctx, o.nextName("restore"), o.newestFile, "")
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
+	resumeCheck, lostWorkers := o.suspendCheck(), o.loseNewWorkers(ctx)
 	o.Run.Log.Append(timeline.Event{Kind: timeline.RestoreConfirmed, Object: o.newestSnapshot})
 	for _, asked := range o.rotations {
 		asked.restored = true
@@ -117,6 +123,10 @@ func (o *operator) restoreNewest(ctx context.Context, _ string) {
 		o.retry(ctx, o.git.Sync)
 	}
 	o.checkLost(ctx, o.latest.name)
+	resumeCheck(ctx)
+	for _, m := range lostWorkers {
+		o.remove(ctx, &m)
+	}
 	// The data contain the budget of their time.
 	if o.budget > 0 {
 		setBudget(o.budget)(o, ctx, "")

@@ -22,6 +22,9 @@ var scheduleOperations = []operation{
 // scheduleNotice is the time in which a manager acts on an observation from before a step.
 const scheduleNotice = "25s"
 
+// shortHealthySeconds is the value of minHealthySeconds. The step wait ends after lullTime without progress.
+const shortHealthySeconds = 10
+
 // schedule is what the operator knows about the window and the slot.
 type schedule struct {
 	// closed and queued are true while the window or the slot keeps every healthy server from being begun.
@@ -42,7 +45,7 @@ func managerArgs(steps []step) []string {
 func (o *operator) noteStep(name string) {
 	calm := slices.Contains([]string{
 		"upgrade", "setting", "in-place", "hold", "release", "pause", "resume", "protect", "unprotect", "kill-manager", "snapshot",
-		"close-window", "open-window", "occupy", "vacate",
+		"close-window", "open-window", "occupy", "vacate", "minor", "workers", "delete-worker", "fail-worker", "break-workload", "heal-workload",
 	}, name)
 	o.disturbed = o.disturbed || !calm
 	if o.disturbed && (o.closed || o.queued) {
@@ -61,9 +64,7 @@ func (o *operator) noteWindowOrSlot() {
 
 // loseWindowOrSlot makes a change, and gives the provider the time to notice the change.
 func (o *operator) loseWindowOrSlot(ctx context.Context, change func()) {
-	look, cancel := context.WithTimeout(ctx, harness.LookTimeout)
-	defer cancel()
-	atRest := len(o.remedies) == 0 && len(o.differences(look)) == 0
+	atRest := o.isIdle(ctx)
 	o.disturbed = o.disturbed && !atRest
 	change()
 	if !atRest {
@@ -73,7 +74,7 @@ func (o *operator) loseWindowOrSlot(ctx context.Context, change func()) {
 
 // setRollout sets a field that makes no server outdated, so the judge gets no event.
 func (o *operator) setRollout(ctx context.Context, field string, value any) {
-	o.set(ctx, o.Run.Management, o.PlaneAt(harness.ControlPlaneKind.Version), harness.Fields{"spec": harness.Fields{"rollout": harness.Fields{field: value}}})
+	o.editPlane(ctx, harness.Fields{"spec": harness.Fields{"rollout": harness.Fields{field: value}}})
 }
 
 func (o *operator) closeWindow(ctx context.Context, _ string) {
@@ -90,7 +91,7 @@ func (o *operator) openWindow(ctx context.Context, _ string) {
 
 func (o *operator) occupy(ctx context.Context, _ string) {
 	o.loseWindowOrSlot(ctx, func() { harness.Create(ctx, o.Run.Management, harness.Occupant()) })
-	o.setRollout(ctx, "minHealthySeconds", 10) // the step wait ends after lullTime without progress
+	o.setRollout(ctx, "minHealthySeconds", shortHealthySeconds)
 	o.queued = !o.HasSlot(ctx)
 	o.noteWindowOrSlot()
 }

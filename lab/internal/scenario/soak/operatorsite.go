@@ -17,6 +17,7 @@ import (
 var siteOperations = []operation{
 	{name: "reboot-all", weight: 10, do: (*operator).rebootAll},
 	{name: "restore-on-host", arguments: []string{"manager", "power"}, weight: 10, do: (*operator).restoreOnHost,
+		fits: without("break-workload", "fail-worker"),
 		useful: func(in intent, _ string) bool {
 			return in["scale"] == "1" && !in.has("pause", "hold", "bad", "protect")
 		}},
@@ -40,7 +41,7 @@ func (o *operator) bootID(ctx context.Context, m *clusterv1.Machine) (string, er
 // rebootAll leaves out of its proof the hosts that are off, and those of the last second.
 func (o *operator) rebootAll(ctx context.Context, _ string) {
 	o.bootIDs = map[string]string{}
-	for _, m := range harness.Must(o.Servers(ctx)) {
+	for _, m := range harness.Must(o.ListMachines(ctx)) {
 		if id, err := o.bootID(ctx, &m); err == nil {
 			o.bootIDs[m.Name] = id
 		}
@@ -54,7 +55,7 @@ func (o *operator) setRebootAfter(ctx context.Context, at any) {
 }
 
 func (o *operator) notRebooted(ctx context.Context) (out []string) {
-	for _, m := range harness.Must(o.Servers(ctx)) {
+	for _, m := range harness.Must(o.ListMachines(ctx)) {
 		if before, isDue := o.bootIDs[m.Name]; isDue && before == harness.Must(o.bootID(ctx, &m)) {
 			out = append(out, "the host of "+m.Name+" has not rebooted")
 		}
@@ -71,6 +72,7 @@ func (o *operator) restoreOnHost(ctx context.Context, fault string) {
 		return
 	}
 	o.Run.Log.Append(timeline.Event{Kind: timeline.HarmlessStep, Object: "restore-on-host"})
+	resumeCheck := o.suspendCheck()
 	began := time.Now()
 	o.snapshot(ctx, "")
 	order := o.ask(ctx, o.nextName("restore"), o.newestFile, "")
@@ -92,4 +94,5 @@ func (o *operator) restoreOnHost(ctx context.Context, fault string) {
 	o.lost.Add(began)
 	o.wait(ctx, settled)
 	o.checkLost(ctx, order.Object.GetName())
+	resumeCheck(ctx)
 }

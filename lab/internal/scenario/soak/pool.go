@@ -39,7 +39,11 @@ func withPool(spec harness.Spec, pool string) harness.Spec {
 		return spec
 	}
 	spec.Pool = &infrav1.HostPool{Cleanup: cleanups[pool], KubeletWithoutProviderID: cleanups[pool] == infrav1.CleanupUninstall}
-	for i := range poolSize {
+	size := poolSize
+	if spec.Workers > 0 {
+		size += 2 * mostWorkers
+	}
+	for i := range size {
 		spec.Hosts = append(spec.Hosts, fmt.Sprintf("host-%c", 'a'+i))
 	}
 	return spec
@@ -53,7 +57,7 @@ func (o *operator) tendHosts(ctx context.Context) {
 	// A failed read or command is repeated at the next look.
 	look, cancel := context.WithTimeout(ctx, harness.LookTimeout)
 	defer cancel()
-	machines, _ := o.Servers(look)
+	machines, _ := o.ListMachines(look)
 	for _, m := range machines {
 		host := m.Spec.InfrastructureRef.Name
 		if m.Status.NodeRef.IsDefined() || !m.DeletionTimestamp.IsZero() {

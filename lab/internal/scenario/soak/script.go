@@ -3,6 +3,7 @@ package soak
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ type step struct{ name, argument string }
 
 // String returns the step as parseSteps reads it.
 func (s step) String() string { return strings.TrimSuffix(s.name+"="+s.argument, "=") }
+
+func (s step) waits() bool { return s.name == "sleep" || s.name == "wait" || s.name == "expect" }
 
 func stepsText(steps []step) string { return strings.Trim(fmt.Sprint(steps), "[]") }
 
@@ -32,6 +35,8 @@ func parseSteps(text string) ([]step, error) {
 		switch long, _ := time.ParseDuration(argument); {
 		case len(op.needs) > 0 && !in.has(op.needs...):
 			return nil, fmt.Errorf("step %q needs an earlier step: %s", word, strings.Join(op.needs, " or "))
+		case name == "minor" && in.has(name):
+			return nil, errors.New("the step minor can come only once: the lab has two minor versions")
 		case name == "sleep" && long <= 0:
 			return nil, fmt.Errorf("step %q: sleep needs a positive duration, such as sleep=10s", word)
 		case name == "sleep":
@@ -74,8 +79,24 @@ func (in intent) take(op operation, argument string) {
 	}
 }
 
+// allows reports whether each step fits after the steps before.
+func (in intent) allows(steps []step) bool {
+	in = maps.Clone(in)
+	for _, s := range steps {
+		op := operations[slices.IndexFunc(operations, func(op operation) bool { return op.name == s.name })]
+		if op.fits != nil && !op.fits(in, s.argument) {
+			return false
+		}
+		in.take(op, s.argument)
+	}
+	return true
+}
+
 // kinds are the optional kinds of steps in a random list.
-type kinds struct{ restores, inPlace, rotations, git, windows, site bool }
+type kinds struct {
+	restores, inPlace, rotations, git, windows, site bool
+	additions
+}
 
 // fewestSteps is the length of the shortest list with these kinds.
 func (k kinds) fewestSteps() (n int) {
@@ -99,15 +120,14 @@ func (k kinds) fewestSteps() (n int) {
 	if k.site {
 		n += 2
 	}
-	return max(n, 1)
+	return max(n+k.promisedSteps(), 1)
 }
 
-// randomSteps returns count operations with waits between them. The list depends only on the arguments, and count must
-// be at least fewestSteps. With restores, the list contains a snapshot, a restore and a mistake. With changes in place,
+// drawnSteps is randomSteps without the additions.
+// With restores, the list contains a snapshot, a restore and a mistake. With changes in place,
 // the list begins with a mode and a change. With rotations, the list contains a rotation. With the second writer, a
 // restore undoes a rotation of the token, and an object is deleted that stays in Git.
-func randomSteps(seed uint64, servers, count int, with kinds) []step {
-	random := rand.New(rand.NewPCG(seed, uint64(servers)))
+func drawnSteps(random *rand.Rand, servers, count int, with kinds) []step {
 	from := clusterOperations
 	if with.restores || with.git {
 		from = slices.Concat(from, restoreOperations)
@@ -157,6 +177,10 @@ func waitsForWindowOrSlot(steps []step) bool {
 
 func contains(steps []step, names ...string) bool {
 	return slices.ContainsFunc(steps, func(s step) bool { return slices.Contains(names, s.name) })
+}
+
+func hasAny(steps []step, of []operation) bool {
+	return slices.ContainsFunc(of, func(op operation) bool { return contains(steps, op.name) })
 }
 
 func draw(random *rand.Rand, urn []operation, servers, count int, with kinds) []step {

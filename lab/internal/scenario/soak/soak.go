@@ -72,6 +72,9 @@ func Command(start harness.StartFunc) *cobra.Command {
 			if !cmd.Flags().Changed("seed") {
 				s.seed = rand.Uint64N(2 * firstPoolSeed)
 			}
+			if !cmd.Flags().Changed("steps") {
+				s.count = max(s.count, s.fewestSteps())
+			}
 			o.Out = cmd.OutOrStdout()
 			return s.run(cmd.Context(), cmd.Flags().Changed("play"), o)
 		},
@@ -79,13 +82,16 @@ func Command(start harness.StartFunc) *cobra.Command {
 	f := c.Flags()
 	f.Uint64Var(&s.seed, "seed", 0, "seed of the steps (default: a random seed)")
 	f.IntVar(&s.servers, "servers", 3, "number of servers at the start: 1 or 3")
-	f.IntVar(&s.count, "steps", 8, "number of steps, without the waits between them")
+	f.IntVar(&s.count, "steps", 8, "number of steps, without the waits between them; more by default if the other flags need more")
 	f.BoolVar(&s.restores, "restores", false, "also take snapshots, restore them, and make mistakes with restores")
 	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
 	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
 	f.BoolVar(&s.windows, "windows-and-slots", false, "also close and open a maintenance window, and occupy the only rollout slot")
 	f.BoolVar(&s.site, "site", false, "also reboot all hosts, and restore a single server without a bucket")
-	f.BoolVar(&s.git, "git", false, "add a second writer that sets Secrets and operations back to their state in Git; draws restores and rotations")
+	f.BoolVar(&s.git, "git", false, "add a second writer that sets the control plane, Secrets and operations back to their state in Git; draws restores and rotations")
+	f.IntVar(&s.workers, "workers", 0, "number of workers at the start: 0 to 2; also upgrade, scale, delete and break workers")
+	f.BoolVar(&s.minor, "minor", false, "also upgrade to the next minor version")
+	f.BoolVar(&s.checks, "health-checks", false, "give rollouts a health check, and break and heal its workload")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
 	f.StringVar(&s.pool, "pool", "", "hosts that outlive their Machines: "+strings.Join(soakPools, ", ")+" (default: chosen by the seed)")
@@ -114,6 +120,8 @@ func (s *soak) validate(html string) (err error) {
 	switch {
 	case s.servers != 1 && s.servers != 3:
 		return fmt.Errorf("--servers must be 1 or 3, not %d", s.servers)
+	case s.workers < 0 || s.workers > mostWorkers:
+		return fmt.Errorf("--workers must be between 0 and %d, not %d", mostWorkers, s.workers)
 	case s.count < 1 || s.count > mostSteps:
 		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
 	case s.count < s.fewestSteps():
@@ -144,6 +152,39 @@ func (s *soak) validate(html string) (err error) {
 	return nil
 }
 
+func (s *soak) validateSteps(steps []step) error {
+	switch {
+	case contains(steps, "drop-all") && s.balancer != string(harness.DropDeletedMachines):
+		return fmt.Errorf("the step drop-all needs --balancer %s", harness.DropDeletedMachines)
+	case contains(steps, "restore-on-host") && contains(steps, "snapshot", "rotate"):
+		return errors.New("the step restore-on-host needs a cluster without a bucket: remove the steps snapshot and rotate")
+	case contains(steps, "delete-synced", "drift") && !s.git:
+		return errors.New("a list with delete-synced or drift needs --git")
+	case hasAny(steps, workerOperations) && s.workers == 0:
+		return errors.New("a list with workers, delete-worker or fail-worker needs --workers 1 or 2")
+	}
+	return nil
+}
+
+// flags returns the flags that repeat a run.
+func (s *soak) flags(steps []step) string {
+	text := fmt.Sprintf("--servers %d --play %q --balancer %s", s.servers, stepsText(steps), s.balancer)
+	add := func(isSet bool, format string, args ...any) {
+		if isSet {
+			text += " " + fmt.Sprintf(format, args...)
+		}
+	}
+	add(s.pool != noPool, "--pool %s", s.pool)
+	add(s.git, "--git")
+	add(s.workers > 0, "--workers %d", s.workers)
+	add(s.checks, "--health-checks")
+	add(len(s.images) > 0, "--image %q", vip.KubeVIPImage+"="+s.images[vip.KubeVIPImage])
+	add(s.manager != "", "--manager %q", s.manager)
+	add(s.provider != "", "--provider %q", s.provider)
+	add(s.stall != stallTime, "--stall %s", s.stall)
+	return text
+}
+
 func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err error) {
 	if err := s.validate(o.HTML); err != nil {
 		return err
@@ -154,24 +195,15 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 		if steps, err = parseSteps(s.list); err != nil {
 			return err
 		}
+		if s.minor && !contains(steps, "minor") {
+			steps = append(steps, step{"minor", ""})
+		}
 	}
 	s.balancer, s.pool = cmp.Or(s.balancer, randomBalancer(s.seed, s.balancers())), cmp.Or(s.pool, randomPool(s.seed))
-	if contains(steps, "drop-all") && s.balancer != string(harness.DropDeletedMachines) {
-		return fmt.Errorf("the step drop-all needs --balancer %s", harness.DropDeletedMachines)
+	if err := s.validateSteps(steps); err != nil {
+		return err
 	}
-	if contains(steps, "restore-on-host") && contains(steps, "snapshot", "rotate") {
-		return errors.New("the step restore-on-host needs a cluster without a bucket: remove the steps snapshot and rotate")
-	}
-	if contains(steps, "delete-synced") && !s.git {
-		return errors.New("the step delete-synced needs --git")
-	}
-	purpose := fmt.Sprintf("%s: --servers %d --play %q --balancer %s", origin, s.servers, stepsText(steps), s.balancer)
-	if s.pool != noPool {
-		purpose += " --pool " + s.pool
-	}
-	if s.git {
-		purpose += " --git"
-	}
+	purpose := origin + ": " + s.flags(steps)
 	if s.dryRun {
 		_, err := fmt.Fprintln(o.Out, purpose)
 		return err
@@ -179,7 +211,10 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 	log := &timeline.Log{}
 	err = harness.Play(ctx, []harness.Scenario{{
 		Name: "soak", Purpose: purpose, WithoutModel: true,
-		Setup: harness.Setup{Images: s.images, Provider: s.provider, ProviderLater: s.manager != "" || len(managerArgs(steps)) > 0, S3: contains(steps, "snapshot", "rotate")},
+		Setup: harness.Setup{
+			Images: s.images, Provider: s.provider, ProviderLater: s.manager != "" || len(managerArgs(steps)) > 0, S3: contains(steps, "snapshot", "rotate"),
+			InPlaceHooks: s.workers > 0 && contains(steps, "in-place"),
+		},
 		Play: func(ctx context.Context, r *harness.Run) {
 			log = r.Log
 			s.play(ctx, r, steps)
@@ -199,6 +234,7 @@ func (s *soak) play(ctx context.Context, r *harness.Run, steps []step) {
 	}
 	// No drain timeout: a timeout would excuse a missing drain.
 	spec := harness.Spec{Name: "soak", Servers: s.servers, Version: harness.VersionOld, MaxSurge: 1, NodeGraceSeconds: 30}
+	spec.Workers, spec.PodsOnWorkers = s.workers, s.workers > 0
 	if s.balancer == kubeVIPBalancer {
 		spec = vip.WithKubeVIP(spec)
 	} else if s.balancer != defaultBalancer {
@@ -211,7 +247,7 @@ func (s *soak) play(ctx context.Context, r *harness.Run, steps []step) {
 	if spec.Balancer == harness.VirtualAddress {
 		vip.FollowAddress(ctx, c)
 	}
-	o := &operator{Cluster: c, manager: s.manager, args: args, stall: s.stall}
+	o := &operator{Cluster: c, manager: s.manager, args: args, stall: s.stall, checks: s.checks}
 	if s.git {
 		defer o.useGit(ctx, steps)()
 	}

@@ -109,6 +109,10 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	for args, want := range map[string]string{
 		"--servers=2":         "1 or 3",
+		"--workers=3":         "between 0 and 2",
+		"--play=workers=1":    "needs --workers",
+		"--play=drift":        "needs --git",
+		"--play=hold --minor": `"hold minor"`,
 		"--steps=0":           "between 1 and",
 		"--balancer=nlb":      "one of default, dropDeletedMachines",
 		"--play=drop-all":     "needs --balancer dropDeletedMachines",

@@ -82,7 +82,7 @@ func Arguments(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine, pr
 // HostFaults asks the programs and the disk of each server, and lists what differs from a state.
 func HostFaults(ctx context.Context, c *harness.Cluster, want HostState) (out []string) {
 	apiVersion := want.Version
-	if apiVersion == harness.VersionMinor && !harness.Published {
+	if strings.HasPrefix(apiVersion, ownrelease.NextMinor) && !harness.Published {
 		// In the lab, only the kubelet reports the next minor version.
 		apiVersion = ownrelease.Kubernetes
 	}

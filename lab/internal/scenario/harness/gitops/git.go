@@ -119,7 +119,7 @@ func (g *Git) apply(ctx context.Context, manifest *unstructured.Unstructured) er
 	return nil
 }
 
-// Sync applies the manifests that are new, or from which their objects differ.
+// Sync applies the manifests that are new, or from which their objects differ, and always that of a control plane.
 func (g *Git) Sync(ctx context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -132,7 +132,8 @@ func (g *Git) Sync(ctx context.Context) error {
 		err := g.management.Get(ctx, client.ObjectKeyFromObject(current), current)
 		differs := apierrors.IsNotFound(err) || (err == nil && !equality.Semantic.DeepDerivative(manifest.Object, current.Object))
 		owned := slices.ContainsFunc(current.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == FieldManager })
-		if owned && !differs {
+		// Only an apply shows whether the defaults of admission and the writes of the provider survive an apply.
+		if owned && !differs && manifest.GroupVersionKind() != harness.ControlPlaneKind {
 			continue
 		}
 		if err := g.apply(ctx, manifest); err != nil {
