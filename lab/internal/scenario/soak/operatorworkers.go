@@ -112,13 +112,20 @@ func (o *operator) workerFaults(ctx context.Context) (out []string) {
 	return out
 }
 
-// unblock does what the manual asks of an operator in two cases that the steps can cause. No MachineHealthCheck replaces
-// a host that is lost in its restart. And the last pod can't leave the only server while no worker works.
+// unblock ends the documented waits that need an operator in a cluster with workers.
 func (o *operator) unblock(ctx context.Context) {
 	if !o.Spec.PodsOnWorkers {
 		return
 	}
+	if o.Spec.Pool != nil {
+		o.dropStalePasswords(ctx)
+		for _, m := range o.heirs(ctx) {
+			o.Run.Log.Append(timeline.Event{Kind: timeline.AdviceFollowed, Machine: m.Name, Detail: inheritedNodeRule})
+			o.remove(ctx, &m)
+		}
+	}
 	for _, m := range o.Workers(ctx) {
+		// No MachineHealthCheck replaces a host that is lost in its restart.
 		if o.Hurt[m.Name] != nil && m.DeletionTimestamp.IsZero() && probe.ChangeOf(&m).Step == timeline.StepSwitch {
 			o.remove(ctx, &m)
 		}
