@@ -27,7 +27,7 @@ func TestTheJudgeSharesNoCodeWithTheProduct(t *testing.T) {
 var start = time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
 
 // run returns a cluster with the servers a, b and c, and then one event every 10 s for each word kind:server[:detail].
-// A detail may be a version, or object=detail. The prefix worker/ sets the role. servers-redefined also sets a new version.
+// A detail may be a version, or object=word,word. The prefix worker/ sets the role. servers-redefined also sets a new version.
 func run(words string) []timeline.Event {
 	all := "replicas-set::3 budget-set::1"
 	for _, server := range []string{"a", "b", "c"} {
@@ -42,7 +42,7 @@ func run(words string) []timeline.Event {
 			Machine: part[1], Node: part[1], Object: part[1], Detail: part[2], Version: "v1.36.3",
 		}
 		if object, detail, ok := strings.Cut(part[2], "="); ok {
-			e.Object, e.Detail = object, detail
+			e.Object, e.Detail = object, strings.ReplaceAll(detail, ",", " ")
 		}
 		if strings.HasPrefix(part[2], "v1.") {
 			e.Version = part[2]
@@ -54,12 +54,12 @@ func run(words string) []timeline.Event {
 			e.Object = timeline.NodeDeleted
 		}
 		if e.Kind == timeline.ChangeStep || e.Kind == timeline.RotationStep {
-			e.Object = part[2]
+			e.Object, _, _ = strings.Cut(part[2], "=")
 		}
 		if e.Kind == timeline.RotationStep || e.Kind == timeline.OutageAccepted {
 			e.Rotation = part[1]
 		}
-		if e.Rotates(timeline.RotationPrepare) || e.Rotates(timeline.RotationRestart) {
+		if e.Rotates(timeline.RotationPrepare) || e.Rotates(timeline.RotationRestart) || e.Rotates(timeline.RotationWorkers) {
 			e.Round = 1
 		}
 		if ofWorkers || part[2] == string(timeline.Worker) {

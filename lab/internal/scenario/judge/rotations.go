@@ -14,7 +14,6 @@ func withoutRotations(events []timeline.Event) (out []timeline.Event) {
 		switch {
 		case e.Rotates(timeline.RotationRestart):
 			restarted = map[string]bool{}
-		case e.Rotates(timeline.RotationWorkers) && restarted != nil:
 		case e.Kind == timeline.RotationStep:
 			restarted = nil
 		case e.Begins(timeline.StepSwitch) && restarted != nil && !restarted[e.Machine]:

@@ -73,7 +73,7 @@ func (h history) workersKept() timeline.Finding {
 			}
 		case e.Begins(timeline.StepSwitch):
 			restarts++
-			if !h.mayBeOutdated(e.Machine, e.At) && !h.isRebootDue(e.Machine, e.At) && !h.rotates(e.At) {
+			if !h.mayBeOutdated(e.Machine, e.At) && !h.isRebootDue(e.Machine, e.At) {
 				faults = append(faults, fmt.Sprintf("the restart of %s began at %s, and nothing asked for a restart", e.Machine, clock(e)))
 			}
 		case e.Kind == timeline.ProgramDown && !h.mayStop(e):
@@ -87,9 +87,11 @@ func (h history) mayStop(stop timeline.Event) bool {
 	if !h.working(stop.Node, stop.At) || h.lastOf(stop.Machine, stop.At, timeline.MachineDeleting).Kind != "" {
 		return true
 	}
-	// The watch of the Machine may be later than the probe of the port.
-	return Switching(h.until(stop.At))[stop.Node] || slices.ContainsFunc(h.until(stop.At.Add(watchLag)), func(e timeline.Event) bool {
-		return e.Begins(timeline.StepSwitch) && e.Machine == stop.Machine && e.At.After(stop.At)
+	before := h.until(stop.At)
+	latest := append(slices.Collect(maps.Values(timeline.Rotations(before))), h.lastOf(stop.Machine, stop.At, timeline.ChangeStep))
+	// The watches may be later than the probe of the port.
+	return slices.ContainsFunc(slices.Concat(latest, h.until(stop.At.Add(watchLag))[len(before):]), func(e timeline.Event) bool {
+		return e.RestartsWorker(stop.Node) || (e.Machine == stop.Machine && e.Begins(timeline.StepSwitch))
 	})
 }
 

@@ -34,7 +34,7 @@ func TestAWorkerChangesOnlyForAReason(t *testing.T) {
 		"upgraded in place": oneWorker + workerPatch + "part-recorded:w:version=v1.36.4" + restart,
 		"beside a server":   oneWorker + workerPatch + "change-step:a:Switch" + restart,
 		"two requests":      oneWorker + rebooted + rebooted,
-		"a rotation":        oneWorker + "outage-accepted:r rotation-step:r:Restart" + restart,
+		"a rotation":        oneWorker + "rotation-step:r:Workers=w,Switch program-down:w",
 		"a fault":           oneWorker + "fault-began:w program-down:w",
 	}, map[string]string{
 		"deleted":                 oneWorker + deleted,
@@ -42,6 +42,8 @@ func TestAWorkerChangesOnlyForAReason(t *testing.T) {
 		"deleted by a restore":    oneWorker + "restore-confirmed" + deleted,
 		"deleted after a change":  oneWorker + workerPatch + "kubelet-runs:w:v1.36.4" + deleted,
 		"restarted":               oneWorker + restart,
+		"before its rotation":     oneWorker + "rotation-step:r:Workers=w,Prepare program-down:w",
+		"after the rotation":      oneWorker + "rotation-step:r:Workers=w,Switch rotation-step:r:Completed program-down:w",
 		"restarted twice":         oneWorker + workerPatch + restart + "kubelet-runs:w:v1.36.4 change-step:w:none" + restart,
 		"rebooted twice":          oneWorker + rebooted + restart,
 		"newer than the request":  "part-desired::reboot=now" + oneWorker + restart,

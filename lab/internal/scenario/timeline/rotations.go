@@ -1,5 +1,7 @@
 package timeline
 
+import "strings"
+
 // Steps in the record of a rotation, and the phase of a rotation that has reached its goal.
 const (
 	RotationPrepare   = "Prepare"
@@ -14,6 +16,12 @@ const CallAnswered = "answered"
 
 // Rotates reports whether the event shows a rotation in a step.
 func (e Event) Rotates(step string) bool { return e.Kind == RotationStep && e.Object == step }
+
+// RestartsWorker reports whether the event shows that a rotation restarts a worker. The Node may be named as in Apart.
+func (e Event) RestartsWorker(node string) bool {
+	node, _, _ = strings.Cut(node, "#")
+	return e.Rotates(RotationWorkers) && strings.HasPrefix(e.Detail, node+" "+StepSwitch)
+}
 
 // EndsRotation reports whether the event shows an end after which a rotation never runs again. A canceled rotation frees
 // its name.
