@@ -21,7 +21,7 @@ for name in "${names[@]}"; do
 	if [ "$name" = Conversion ]; then
 		go test -vet=off ./internal/webhook/conversion -run TestRoundTrip -count=1 -parallel 4 -timeout 0 -v -args -fuzz-time "$duration"
 	elif file=$(grep -rlF --include='*_test.go' "func Fuzz$name(" cmd internal test); then
-		go test -vet=off "./${file%/*}" -run '^$' -fuzz "^Fuzz$name\$" -fuzztime "$duration" -fuzzminimizetime 2s -timeout 0
+		go test -vet=off "./${file%/*}" -run '^$' -fuzz "^Fuzz$name\$" -fuzztime "$duration" -fuzzminimizetime 5x -timeout 0
 	else
 		echo "No fuzz test is called $name. Choose from: $(list | xargs)" >&2
 		exit 1
