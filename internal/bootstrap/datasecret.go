@@ -26,6 +26,9 @@ func (r *Reconciler) generate(ctx context.Context, t *target) error {
 	if err := r.awaitToken(ctx, t); err != nil {
 		return err
 	}
+	if err := r.awaitPreviousNode(ctx, t); err != nil {
+		return err
+	}
 	if in.Role == render.FirstServer && !t.DataOutlived {
 		// The lock comes last, so that a machine whose data can't be rendered does not block other first servers.
 		if err := r.lock(ctx, t); err != nil {
