@@ -124,6 +124,7 @@ func (o *operator) restoreNewest(ctx context.Context, _ string) {
 	}
 	o.checkLost(ctx, o.latest.name)
 	resumeCheck(ctx)
+	o.deleteRestoredNodes(ctx)
 	for _, m := range lostWorkers {
 		o.remove(ctx, &m)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -147,4 +148,20 @@ func (o *operator) loseNewWorkers(ctx context.Context) []clusterv1.Machine {
 		o.beginFault(&m, timeline.NodeDeleted)
 	}
 	return lost
+}
+
+// deleteRestoredNodes deletes the Nodes of workers that have gone since the snapshot. Those of servers are up to Drover.
+func (o *operator) deleteRestoredNodes(ctx context.Context) {
+	if len(o.savedWorkers) == 0 {
+		return
+	}
+	nodes := &corev1.NodeList{}
+	o.retry(ctx, func(ctx context.Context) error { return o.Workload.List(ctx, nodes) })
+	current := harness.MachineNames(o.Workers(ctx))
+	for _, node := range nodes.Items {
+		if machine := node.Annotations[clusterv1.MachineAnnotation]; slices.Contains(o.savedWorkers, machine) && !slices.Contains(current, machine) {
+			o.Run.Note("deleting the restored Node %s", node.Name)
+			o.retry(ctx, func(ctx context.Context) error { return client.IgnoreNotFound(o.Workload.Delete(ctx, &node)) })
+		}
+	}
 }
