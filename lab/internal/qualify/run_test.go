@@ -172,7 +172,7 @@ func TestACauseStaysWithItsProduct(t *testing.T) {
 
 func TestADamagedResultIsNotReplaced(t *testing.T) {
 	g := inEmptyDir(t)
-	for _, text := range []string{`{"checks": [`, `{"checks": [null]}`, `{"checks": [{"casue": "x"}]}`} {
+	for _, text := range []string{`{"checks": [`, `{"checks": [null]}`, `{"checks": [{"reason": "x"}]}`} {
 		g.Expect(os.WriteFile(stored, []byte(text), 0o600)).To(Succeed())
 		g.Expect(new(Result).Write(stored)).To(MatchError(ContainSubstring("failed to read " + stored)))
 		g.Expect(os.ReadFile(stored)).To(BeEquivalentTo(text))
