@@ -115,7 +115,7 @@ func validate(t Task) error {
 func contents(t Task) map[string]string {
 	c := t.Change
 	files := map[string]string{
-		"task.sh": script("common.sh", "source.sh", "release.sh", "archives.sh", "images.sh", "runtime.sh", "room.sh",
+		"task.sh": script("common.sh", "settings.sh", "source.sh", "release.sh", "archives.sh", "images.sh", "runtime.sh", "room.sh",
 			"files.sh", "demands.sh", "health.sh", "token.sh", "rotation.sh", "dependents.sh", "recheck.sh", "reboot.sh", "revision.sh",
 			"data.sh", "main.sh"),
 		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"), "demands.awk": script("demands.awk"),

@@ -42,9 +42,6 @@ need_space() {
     [ "$free" -ge "$2" ] || fail "The disk of $1 has less than $2 MiB of free space."
 }
 
-# configured KEY
-configured() { grep -qs "^$1:" "$config" "$config".d/*.y*ml; }
-
 # release_of PROGRAM
 release_of() {
     timeout 60 "$1" --version 2>/dev/null | sed -n 's/^rke2 version \([^ ]*\).*/\1/p'

@@ -24,19 +24,6 @@ names_after() {
         done
 }
 
-# settings_after: prints the facts of RKE2's configuration. It lists in "unread" the files that may have a demanded key
-# in a form that merge.awk does not support.
-settings_after() {
-    sed 's/^/list /' demanded-keys >asked
-    { printf '%s\n' "$config"; names_after "$config.d" '^[^/]*\.[yY][aA]?[mM][lL]$' | while IFS= read -r name; do printf '%s\n' "$config.d/$name"; done; } |
-        while IFS= read -r file; do
-            content=$(after_change "$file")
-            if [ -z "$content" ] || ! grep -qFf demanded-keys "$content"; then continue; fi
-            printf '\t%s\n' "$file"
-            awk -v show=all -f merge.awk asked "$content" 2>/dev/null || printf '%s\n' "$file" >>unread
-        done
-}
-
 # kubelet_argument NAME: prints the last value of an argument in the facts.
 kubelet_argument() {
     awk -F '\t' -v name="$1" '$1 == "kubelet-arg" { sub(/^-+/, "", $2); if ($2 == "") value = ""; else if (sub("^" name "=", "", $2)) value = $2 }
@@ -70,14 +57,13 @@ kubelet_settings_after() {
 check_demands() {
     [ -s demands ] || return 0
     step='test what the release demands of the host'
-    rm -f unread
     # The kubelet counts the hybrid mode as version 1.
     if [ -e /sys/fs/cgroup/cgroup.controllers ]; then printf 'host-cgroup\t2\n'; else printf 'host-cgroup\t1\n'; fi >facts
-    settings_after >>facts
+    settings_after demanded-keys >>facts
     of_kubelet=$(kubelet_settings_after)
     printf '%s\n' "$of_kubelet" >>facts
     unmet=$(awk -F '\t' -f demands.awk facts demands)
     rm facts
-    [ ! -e unread ] || fail "can't tell whether RKE2 $to would start on this host, because the form of the YAML in $(head -n 1 unread) is not supported. Write each key at the start of a line, with a plain value or list."
+    need_all_read "whether RKE2 $to would start on this host"
     [ -z "$unmet" ] || fail "RKE2 $to would not start on this host: $unmet."
 }

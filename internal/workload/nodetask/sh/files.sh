@@ -71,10 +71,7 @@ stage_config() {
     error=$(awk -v unended="$(tail -c 1 "$config" | tr -d '\n' | wc -c)" -f merge.awk merged "$config" 2>&1 >config.yaml) || fail "$error"
     cmp -s config.yaml "$config" || stage_file config.yaml "$config" "$(stat -Lc %u:%g "$config")" "$(stat -Lc %a "$config")"
     while read -r kind key; do
-        case $kind in list | scalar) ;; *) continue ;; esac
-        for file in "$config".d/*.yaml "$config".d/*.yml; do
-            ! grep -qs "^[\"']*${key}[\"']* *:" "$file" || remarks="$remarks The file $file overrides the key $key."
-        done
+        case $kind in list | scalar) remarks=$remarks$(overrides_of "$key") ;; esac
     done <settings
 }
 

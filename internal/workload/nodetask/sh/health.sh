@@ -58,7 +58,7 @@ may_lack() {
     case $1 in
     # The settings of other servers can turn these off, so only time shows that the manifest stays away.
     kube-proxy | cloud-controller-manager) lacking=20 ;;
-    *) grep -qs "^disable-${1#kube-}: *[\"']*true" "$config" "$config".d/*.y*ml ;;
+    *) is_disabled "$1" ;;
     esac
 }
 

@@ -49,35 +49,6 @@ pull() {
     if pulls_differ; then pull_image "$1" >/dev/null 2>&1 || true; else try "pull the image $1" pull_image "$1"; fi
 }
 
-# value_in KEY FILE...: prints the last value of a key of RKE2.
-value_in() (
-    key=$1
-    shift
-    awk 1 /dev/null "$@" 2>/dev/null | sed -n "s/^[\"']*${key}[\"']* *: *[\"']*\([^\"' ]*\).*/\1/p" | tail -n 1 | tr -d '\r'
-)
-
-# current_value KEY
-current_value() (
-    set -- "$1" "$config"
-    for file in "$config".d/*.y*ml; do [ ! -f "$file" ] || set -- "$@" "$file"; done
-    value_in "$@"
-)
-
-# desired_value KEY: prints the value after the change.
-desired_value() (
-    if grep -qxF "scalar $1" settings; then
-        awk -v key="$1" '$1 == "scalar" || $1 == "list" { own = $2 == key } own && $1 == "new" { print key ": " $2 }' settings >downloads/value
-        set -- "$1" downloads/value
-    else
-        set -- "$1" "$config"
-    fi
-    for file in "$config".d/*.y*ml; do [ ! -f "$file" ] || grep -qsxF "$file" files/*/path || set -- "$@" "$file"; done
-    for file in files/*/content; do
-        case $(cat "${file%/*}/path" 2>/dev/null) in "$config".d/*.y*ml) set -- "$@" "$file" ;; esac
-    done
-    value_in "$@"
-)
-
 # current_repository: prints the place of RKE2's images, as in docker.io/rancher. An agent gets its registry from a
 # server, so the images in use know more than the settings.
 current_repository() (

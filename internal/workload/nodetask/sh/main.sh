@@ -80,6 +80,7 @@ check_before_download() {
     rm -rf release packages
     stage
     check_demands
+    note_settings
     discard
     check_data
     [ -e snapshot ] || check_rotation

@@ -4,7 +4,9 @@
 # eviction_limit TOTAL: prints the highest of the kubelet's limits for the disk. Both numbers are MiB. RKE2's default is 5%.
 eviction_limit() {
     {
+        # The text counts too, so that a file of an unsupported form does not hide its limit.
         cat "$config" "$config".d/*.y*ml settings || true
+        current_facts kubelet-arg
         find "$data/agent/etc/kubelet.conf.d" -type f -name '*.conf' ! -name 00-rke2-defaults.conf -exec cat {} + || true
     } 2>/dev/null | sed 's/^[[:space:]]*#.*//' |
         grep -oE 'eviction[-A-Za-z]+|(node|image|container)fs\.available[^0-9A-Za-z]+[0-9][0-9.]*(%|[kKMGT]i?)?' | awk -v total="$1" '

@@ -33,11 +33,9 @@ boot_time() { sed -n 's/^btime //p' /proc/stat; }
 # key_state: prints the sum of the key file, and a time that is not before the last change. RKE2 resets the mtime.
 key_state() { [ -s "$key_file" ] && echo "$(sum_of "$key_file") $(stat -Lc %.3Z "$key_file")"; }
 
-lacks_api_server() { grep -qs "^disable-apiserver: *[\"']*true" "$config" "$config".d/*.y*ml; }
-
 check_rotation() {
     [ ! -e certificates ] || [ -n "$(certificates)" ] || fail "The data directory $data has no certificates of RKE2."
-    if [ -e keys ] && ! lacks_api_server; then
+    if [ -e keys ] && ! is_disabled apiserver; then
         [ -s "$key_file" ] || fail "The file $key_file is missing."
         [ "$(grep -so -e '--encryption-provider-config=[^"]*' "$manifests/kube-apiserver.yaml" | tail -n 1)" = "$key_flag" ] ||
             fail "The API server does not use RKE2's key file $key_file."
@@ -128,7 +126,7 @@ end_api_server() {
 
 # check_keys: runs after the start of RKE2, which has fetched the key file by then.
 check_keys() {
-    [ -e keys ] && ! lacks_api_server || return 0
+    [ -e keys ] && ! is_disabled apiserver || return 0
     state=$(key_state) || unhealthy "the file $key_file is missing" || return
     sum=${state% *}
     [ "$sum" != "${proven-}" ] || return 0
