@@ -18,10 +18,10 @@ import (
 // awaitPreviousNode returns a Wait while a worker could inherit the Node of a removed server (ADR 37). In an upgrade,
 // Cluster API creates the first worker just when the host of the last server has become free.
 func (r *Reconciler) awaitPreviousNode(ctx context.Context, t *target) error {
-	if t.IsServer() || annotations.HasPaused(t.controlPlane) {
+	if t.IsServer() {
 		return nil
 	}
-	for _, w := range t.controlPlane.Status.Waits {
+	for _, w := range waitsBeforeWorkers(t.controlPlane) {
 		remains, err := r.nodeMayRemain(ctx, t, w)
 		if err != nil {
 			return err
@@ -35,11 +35,27 @@ func (r *Reconciler) awaitPreviousNode(ctx context.Context, t *target) error {
 	return nil
 }
 
-// nodeMayRemain reports whether a wait of the control plane is about a Node that has outlived its Machine, and will go
-// without an operator. A Node that stays must not hold the repair of workers.
+// waitsBeforeWorkers returns the waits for a leaving host or its Node. A Node that stays until an operator acts must not
+// hold the repair of workers.
+func waitsBeforeWorkers(cp *controlplanev1.RKE2ControlPlane) []controlplanev1.Wait {
+	if annotations.HasPaused(cp) {
+		return nil
+	}
+	var waits []controlplanev1.Wait
+	for _, w := range cp.Status.Waits {
+		hostLeaves := w.Rule == plan.WaitForHostDeletion && w.Machine != ""
+		nodeLeaves := w.Rule == plan.DeleteNodeOfRemovedServer && !w.NeedsOperator
+		if hostLeaves || nodeLeaves {
+			waits = append(waits, w)
+		}
+	}
+	return waits
+}
+
+// nodeMayRemain reports whether the Node of such a wait may have outlived its Machine.
 func (r *Reconciler) nodeMayRemain(ctx context.Context, t *target, w controlplanev1.Wait) (bool, error) {
-	if w.Rule != plan.WaitForHostDeletion || w.Machine == "" {
-		return w.Rule == plan.DeleteNodeOfRemovedServer && !w.NeedsOperator, nil
+	if w.Rule == plan.DeleteNodeOfRemovedServer {
+		return true, nil
 	}
 	// If the Machine is gone, the control plane has not yet looked for the Node.
 	err := r.APIReader.Get(ctx, client.ObjectKey{Namespace: t.Cluster.Namespace, Name: w.Machine}, &clusterv1.Machine{})

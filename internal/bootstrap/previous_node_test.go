@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -36,4 +37,12 @@ func TestAWorkerWaitsForTheNodeOfARemovedServer(t *testing.T) {
 		}
 		w.hasData(test.worker)
 	}
+
+	report(controlplanev1.Wait{Rule: plan.DeleteNodeOfRemovedServer, Message: "a wait", Since: metav1.Now()})
+	w.worker("nobody-ends-the-wait", nil)
+	w.waits("nobody-ends-the-wait", bootstrapv1.DataSecretNotAvailableReason, "until the Node of a removed server is gone")
+	w.updateControlPlane(func(cp *controlplanev1.RKE2ControlPlane) {
+		metav1.SetMetaDataAnnotation(&cp.ObjectMeta, clusterv1.PausedAnnotation, "")
+	})
+	w.hasData("nobody-ends-the-wait")
 }

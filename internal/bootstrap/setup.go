@@ -211,7 +211,7 @@ func controlPlaneChanged() predicate.Predicate {
 		return before.Generation != after.Generation ||
 			firstServerBy(before) != firstServerBy(after) ||
 			before.Status.Version != after.Status.Version ||
-			len(before.Status.Waits) > len(after.Status.Waits) ||
+			len(waitsBeforeWorkers(before)) > len(waitsBeforeWorkers(after)) ||
 			scope.Initialized(before) != scope.Initialized(after) ||
 			!slices.Equal(before.Status.AvailableServerIPs, after.Status.AvailableServerIPs)
 	}}
