@@ -85,8 +85,10 @@ func (e *Explanation) adviseOnVerdict(in Input) {
 		e.keepMachines("correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile")
 	case isHidden && v.Cause == model.CauseFailing:
 		e.Options = []string{"correct the cause of the failure: Drover keeps trying (" + model.Manual + "operate/verdict.md#retries)"}
-	case isHidden && len(e.optionsOf(v.Rule, in)) > 0:
-		e.Options = e.optionsOf(v.Rule, in)
+	case isHidden:
+		if options := e.optionsOf(v.Rule, in); len(options) > 0 {
+			e.Options = options
+		}
 	}
 }
 
