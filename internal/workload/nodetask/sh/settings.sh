@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # The parts of task.sh share variables.
+# shellcheck shell=sh disable=SC2034,SC2154 # The parts of task.sh share variables.
 # RKE2's configuration as RKE2 reads it, now and after the change. Only merge.awk reads the YAML.
 
 # needed_keys: prints the keys for which the task asks current_value and desired_value.
