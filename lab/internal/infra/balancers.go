@@ -125,7 +125,7 @@ func (c *Cloud) followNodes(key types.NamespacedName, kubeconfig []byte) error {
 		e.nodes.stop()
 		before = e.nodes.excluded()
 	}
-	watch, err := startNodeWatch(kubeconfig, before, func() {
+	watch, err := startNodeWatch(kubeconfig, e.balancer, before, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.refresh(e)

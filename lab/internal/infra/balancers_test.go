@@ -10,7 +10,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	labv1 "github.com/drover-project/drover/lab/api/v1beta2"
+	"github.com/drover-project/drover/lab/internal/infra/balancer"
 )
+
+func TestTheWatchOfNodesReachesAClusterWhoseServersAreAllExcluded(t *testing.T) {
+	g := NewWithT(t)
+	servers := []balancer.Status{
+		{Address: netip.MustParseAddrPort("127.0.0.1:6443"), Healthy: true, Excluded: true},
+		{Address: netip.MustParseAddrPort("127.0.0.2:9345"), Healthy: true},
+		{Address: netip.MustParseAddrPort("127.0.0.2:6443")},
+	}
+	g.Expect(route("endpoint", servers)).To(Equal("127.0.0.1:6443"))
+	servers[2].Healthy = true
+	g.Expect(route("endpoint", servers)).To(Equal("endpoint"))
+}
 
 func TestOnePortCanDecideForAll(t *testing.T) {
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")

@@ -2,8 +2,11 @@ package infra
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"maps"
+	"net"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -11,7 +14,13 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/drover-project/drover/lab/internal/infra/balancer"
 	"github.com/drover-project/drover/lab/internal/machine"
+)
+
+const (
+	apiPort     = 6443
+	dialTimeout = 10 * time.Second
 )
 
 // excluded contains the machines whose Nodes have the label that excludes them from external load balancers, by
@@ -20,7 +29,7 @@ type excluded map[string]bool
 
 func (e excluded) has(info machine.Info) bool { return e[info.ProviderID] || e[info.IP.String()] }
 
-// nodeWatch watches the excluded Nodes of one cluster through its load balancer, like a cloud controller.
+// nodeWatch watches the excluded Nodes of one cluster like a cloud controller.
 type nodeWatch struct {
 	kubeconfig []byte
 	end        chan struct{}
@@ -30,10 +39,13 @@ type nodeWatch struct {
 	before excluded
 }
 
-func startNodeWatch(kubeconfig []byte, before excluded, changed func()) (*nodeWatch, error) {
+func startNodeWatch(kubeconfig []byte, endpoint *balancer.Balancer, before excluded, changed func()) (*nodeWatch, error) {
 	config, err := clientcmd.RESTConfigFromKubeConfig(kubeconfig)
 	if err != nil {
 		return nil, fmt.Errorf("read kubeconfig: %w", err)
+	}
+	config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		return (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, network, route(address, endpoint.Status()))
 	}
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
@@ -57,6 +69,22 @@ func startNodeWatch(kubeconfig []byte, before excluded, changed func()) (*nodeWa
 		}
 	}()
 	return w, nil
+}
+
+// route returns the endpoint, or a server if all healthy servers are excluded. A cloud controller runs in the cluster, so
+// it learns without the load balancer that a restore has removed a label.
+func route(endpoint string, backends []balancer.Status) string {
+	address := endpoint
+	for _, b := range backends {
+		switch {
+		case !b.Healthy || b.Address.Port() != apiPort:
+		case b.Excluded:
+			address = b.Address.String()
+		default:
+			return endpoint
+		}
+	}
+	return address
 }
 
 func (w *nodeWatch) stop() { close(w.end) }

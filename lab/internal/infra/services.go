@@ -28,7 +28,7 @@ func servicesOf(spec labv1.LoadBalancer, address netip.Addr) []balancer.Service 
 func healthCheck(spec labv1.LoadBalancer, port int32) balancer.Check {
 	switch {
 	case spec.CheckOnlyPort:
-	case port == 6443:
+	case port == apiPort:
 		return balancer.HTTPS("/readyz", http.StatusOK, http.StatusUnauthorized, http.StatusForbidden)
 	case port == 9345:
 		return balancer.HTTPS("/ping")
