@@ -73,6 +73,7 @@ func TestKillIsSilentAndLeavesNothing(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(m.runDir, "machines/m1")); !os.IsNotExist(err) {
 		t.Errorf("its disk is still there: %v", err)
 	}
+	g.Expect(filepath.Glob(filepath.Join(m.runDir, "logs/machines/m1-until-*/cloud-init-output.log"))).To(HaveLen(1))
 	if again := boot(t, m, "m1", ""); again.IP == info.IP {
 		t.Errorf("the address %s was given out again", info.IP)
 	}

@@ -89,7 +89,7 @@ func (m *Manager) Boot(ctx context.Context, spec Spec) (Info, error) {
 	if err != nil {
 		return Info{}, fmt.Errorf("boot machine %q: %w", spec.Name, err)
 	}
-	if err = m.start(mc, writeDisk); err == nil {
+	if err = m.start(mc, m.writeDisk); err == nil {
 		err = m.awaitUp(ctx, mc)
 	}
 	if err != nil {
@@ -243,14 +243,14 @@ func (m *Manager) Kill(name string) error {
 	return nil
 }
 
-// Remove kills a machine and deletes its disk. If the machine does not exist, Remove does nothing.
+// Remove kills a machine and deletes its disk, except for the logs. If the machine does not exist, Remove does nothing.
 func (m *Manager) Remove(name string) error {
 	mc, err := m.find(name)
 	if errors.Is(err, ErrNotFound) {
 		return nil
 	}
 	m.end(mc, Terminated, "removed")
-	if err := os.RemoveAll(mc.disk); err != nil {
+	if err := m.removeDisk(mc.disk); err != nil {
 		return fmt.Errorf("remove disk of machine %s: %w", name, err)
 	}
 	m.mu.Lock()
@@ -265,6 +265,7 @@ func (m *Manager) Close() {
 	for _, info := range m.List() {
 		// A machine that was removed in the meantime needs no kill.
 		_ = m.Kill(info.Name)
+		_ = m.keepLogs(info.Name) // the lab ends also without them
 	}
 }
 

@@ -82,8 +82,8 @@ func (m *Manager) run(mc *machine) error {
 }
 
 // writeDisk creates an empty disk directory. Files of an earlier machine with the same name are deleted.
-func writeDisk(disk string, spec Spec) error {
-	if err := os.RemoveAll(disk); err != nil {
+func (m *Manager) writeDisk(disk string, spec Spec) error {
+	if err := m.removeDisk(disk); err != nil {
 		return fmt.Errorf("clear disk: %w", err)
 	}
 	if err := os.MkdirAll(disk, 0o755); err != nil {

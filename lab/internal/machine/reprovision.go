@@ -31,7 +31,7 @@ func (m *Manager) Reprovision(ctx context.Context, spec Spec, disk Disk) (Info, 
 	}
 	prepare := replaceUserData
 	if disk == WipeDisk {
-		prepare = writeDisk
+		prepare = m.writeDisk
 	}
 	if err = m.start(mc, prepare); err == nil {
 		err = m.awaitUp(ctx, mc)
