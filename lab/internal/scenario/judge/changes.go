@@ -14,9 +14,15 @@ const noticeTime = 30 * time.Second
 
 // Switching returns the Nodes whose Machines announce, after the events, that RKE2 restarts.
 func Switching(events []timeline.Event) map[string]bool {
-	nodes := switching{}
+	nodes, nodeOf := switching{}, map[string]string{}
 	for _, e := range events {
 		nodes.take(e)
+		if e.Kind == timeline.ChangeStep {
+			nodeOf[e.Machine] = e.Node
+		}
+		if e.Kind == timeline.MachineGone { // a worker has no member that could go
+			delete(nodes, nodeOf[e.Machine])
+		}
 	}
 	return nodes
 }
