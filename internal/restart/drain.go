@@ -83,6 +83,7 @@ func (c *Changer) evict(ctx context.Context, cluster *workload.Cluster, s *Subje
 		return nil, err
 	}
 	var refused, waiting []string
+	orphans := pdb.NewOrphans(cluster)
 	for _, pod := range pods {
 		name := "pod " + pod.Namespace + "/" + pod.Name
 		if pod.completes {
@@ -90,7 +91,10 @@ func (c *Changer) evict(ctx context.Context, cluster *workload.Cluster, s *Subje
 			continue
 		}
 		if pod.DeletionTimestamp.IsZero() {
-			refusal, err := cluster.Evict(ctx, pod.Pod)
+			refusal, err := orphans.Refusal(ctx, pod.Pod)
+			if err == nil && refusal == "" {
+				refusal, err = cluster.Evict(ctx, pod.Pod)
+			}
 			if err != nil {
 				return nil, err
 			}

@@ -63,6 +63,23 @@ func TestDrainRespectsBudgets(t *testing.T) {
 	w.expectNoMarks()
 }
 
+func TestDrainDistrustsABudgetThatCountsAPodWithoutNode(t *testing.T) {
+	w := newWorld(t)
+	w.addNode()
+	db, budget := w.guarded()
+	restored := w.pod("restored", labelled("app", w.node), func(p *corev1.Pod) { p.Spec.NodeName = "previous-server" })
+	unguarded := w.pod("unguarded")
+	budget.Status.CurrentHealthy, budget.Status.DisruptionsAllowed = 2, 1
+	w.g.Expect(api.Status().Update(t.Context(), budget)).To(Succeed())
+	w.drain()
+
+	w.g.Expect(w.follow().Message).To(ContainSubstring("still counts pod " + restored.Name + ", whose Node previous-server does not exist"))
+	w.g.Expect([]bool{w.terminates(db), w.terminates(unguarded)}).To(Equal([]bool{false, true}))
+	w.remove(restored)
+	w.follow()
+	w.g.Expect(w.terminates(db)).To(BeTrue())
+}
+
 func TestDrainFollowsTheOrderOfRules(t *testing.T) {
 	w := newWorld(t)
 	w.addNode()

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -31,6 +32,21 @@ func (c *Cluster) DisruptionBudgets(ctx context.Context, namespace string) ([]po
 	list := &policyv1.PodDisruptionBudgetList{}
 	if err := c.client.List(ctx, list, client.InNamespace(namespace)); err != nil {
 		return nil, fmt.Errorf("failed to list PodDisruptionBudgets in %s: %w", namespace, err)
+	}
+	return list.Items, nil
+}
+
+// PodsOfBudget lists the first pods that a PodDisruptionBudget selects.
+func (c *Cluster) PodsOfBudget(ctx context.Context, budget *policyv1.PodDisruptionBudget, limit int64) ([]corev1.Pod, error) {
+	ctx, cancel := ForCalls(ctx, 1)
+	defer cancel()
+	list := &corev1.PodList{}
+	selector, err := metav1.LabelSelectorAsSelector(budget.Spec.Selector)
+	if err == nil {
+		err = c.client.List(ctx, list, client.InNamespace(budget.Namespace), client.MatchingLabelsSelector{Selector: selector}, client.Limit(limit))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("failed to list the pods of PodDisruptionBudget %s/%s: %w", budget.Namespace, budget.Name, err)
 	}
 	return list.Items, nil
 }
