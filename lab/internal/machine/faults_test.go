@@ -69,11 +69,13 @@ func TestKillIsSilentAndLeavesNothing(t *testing.T) {
 	if _, err := m.Exec(testContext(t), "m1", []string{"true"}, nil); !errors.Is(err, ErrNotRunning) {
 		t.Errorf("exec in a dead machine: %v", err)
 	}
+	keptLogs := filepath.Join(m.runDir, "logs/machines/m1-until-*/cloud-init-output.log")
+	ofOtherTests := len(must(filepath.Glob(keptLogs)))
 	g.Expect(m.Remove("m1")).To(Succeed())
 	if _, err := os.Stat(filepath.Join(m.runDir, "machines/m1")); !os.IsNotExist(err) {
 		t.Errorf("its disk is still there: %v", err)
 	}
-	g.Expect(filepath.Glob(filepath.Join(m.runDir, "logs/machines/m1-until-*/cloud-init-output.log"))).To(HaveLen(1))
+	g.Expect(filepath.Glob(keptLogs)).To(HaveLen(ofOtherTests + 1))
 	if again := boot(t, m, "m1", ""); again.IP == info.IP {
 		t.Errorf("the address %s was given out again", info.IP)
 	}
