@@ -20,7 +20,7 @@ const mostPods = 100
 // Orphans reads each object once, so it serves one round of evictions.
 type Orphans struct {
 	cluster  *workload.Cluster
-	budgets  map[string][]policyv1.PodDisruptionBudget
+	budgets  byNamespace
 	refusals map[*policyv1.PodDisruptionBudget]string
 	existing map[string]bool
 }
@@ -28,21 +28,17 @@ type Orphans struct {
 // NewOrphans begins a round of evictions.
 func NewOrphans(cluster *workload.Cluster) *Orphans {
 	return &Orphans{
-		cluster: cluster, budgets: map[string][]policyv1.PodDisruptionBudget{},
+		cluster: cluster, budgets: byNamespace{},
 		refusals: map[*policyv1.PodDisruptionBudget]string{}, existing: map[string]bool{},
 	}
 }
 
 // Refusal returns why the eviction of a pod has to wait, empty if the API server may decide.
 func (o *Orphans) Refusal(ctx context.Context, pod *corev1.Pod) (string, error) {
-	if _, read := o.budgets[pod.Namespace]; !read {
-		budgets, err := o.cluster.DisruptionBudgets(ctx, pod.Namespace)
-		if err != nil {
-			return "", err
-		}
-		o.budgets[pod.Namespace] = budgets
+	covering, err := o.budgets.covering(ctx, o.cluster, pod)
+	if err != nil {
+		return "", err
 	}
-	covering := Covering(pod, o.budgets[pod.Namespace])
 	if len(covering) != 1 || covering[0].Status.DisruptionsAllowed == 0 {
 		return "", nil
 	}

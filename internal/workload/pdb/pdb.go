@@ -31,6 +31,20 @@ func Covering(pod *corev1.Pod, budgets []policyv1.PodDisruptionBudget) []*policy
 	return covering
 }
 
+// byNamespace reads the budgets of each namespace once.
+type byNamespace map[string][]policyv1.PodDisruptionBudget
+
+func (b byNamespace) covering(ctx context.Context, cluster *workload.Cluster, pod *corev1.Pod) ([]*policyv1.PodDisruptionBudget, error) {
+	if _, read := b[pod.Namespace]; !read {
+		budgets, err := cluster.DisruptionBudgets(ctx, pod.Namespace)
+		if err != nil {
+			return nil, err
+		}
+		b[pod.Namespace] = budgets
+	}
+	return Covering(pod, b[pod.Namespace]), nil
+}
+
 // Forbids reports whether the only budget of a running pod prevents the eviction, if a number of pods go together.
 func Forbids(b *policyv1.PodDisruptionBudget, pod *corev1.Pod, together int32) bool {
 	switch {
@@ -52,7 +66,7 @@ func Protected(ctx context.Context, cluster *workload.Cluster, rules drainrule.R
 	if err != nil {
 		return nil, err
 	}
-	budgets := map[string][]policyv1.PodDisruptionBudget{}
+	budgets := byNamespace{}
 	covering := map[*corev1.Pod][]*policyv1.PodDisruptionBudget{}
 	ready := map[*policyv1.PodDisruptionBudget]int32{}
 	for i := range pods {
@@ -64,12 +78,9 @@ func Protected(ctx context.Context, cluster *workload.Cluster, rules drainrule.R
 		if how.Behavior == clusterv1.MachineDrainRuleDrainBehaviorSkip {
 			continue
 		}
-		if _, read := budgets[pod.Namespace]; !read {
-			if budgets[pod.Namespace], err = cluster.DisruptionBudgets(ctx, pod.Namespace); err != nil {
-				return nil, err
-			}
+		if covering[pod], err = budgets.covering(ctx, cluster, pod); err != nil {
+			return nil, err
 		}
-		covering[pod] = Covering(pod, budgets[pod.Namespace])
 		if len(covering[pod]) > 0 && podowner.IsReady(pod) {
 			ready[covering[pod][0]]++
 		}
