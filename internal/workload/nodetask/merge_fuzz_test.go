@@ -20,6 +20,7 @@ var configs = []string{
 	"k: |\n  a\n\n  b\nz: 1\n", "k:\n  - |-\n    a\n  - b\n", "a: >+2\n   \"x\n  [\n\nk: old\n", "a:\n  - b: |\n      '\n    c: 'd'\nk: old\n",
 	"a: &x [b]\nk: *x\n", "a: &x !!str 'b'\nc: *x\nk: old\n", "a: &x {k: b}\n<<: *x\n", "? k\n: old\n", "a: b\n  \"c\nk: old\nd: e\"\n",
 	"{\n  \"a\": true,\n  \"k\": [\"a\", \"b\"],\n  \"k+\": \"c\"\n}", "{\"k\":1}\n", "k: ~\n", "k: 5\n", "k:\n- true\n- 10.0.0.1\n- ::1\n",
+	"--- # c\nk: |\n  a\n---\nk: b\n", "\ufeff{\"k\": \"a\"}",
 }
 
 // yamlPieces replace the bytes that YAML forbids. The fuzzer sees no coverage of awk, and needs this help.

@@ -325,9 +325,13 @@ FILENAME == ARGV[1] {
     next
 }
 
+# RKE2 skips a byte order mark, and reads only the first document. The merge refuses such a file.
+show == "all" && FNR == 1 { sub(/^\357\273\277/, "") }
+show == "all" && keyed && /^(---|\.\.\.)([ \t\r]|$)/ { exit }
+
 { lines[++total] = $0 }
 $0 ~ otherBreak { hiddenLines = 1 }
-/^---[ \t\r]*$/ && !keyed && !documents++ { next }
+/^---([ \t\r]*$|[ \t]+#)/ && !keyed && !documents++ { next }
 follow($0) { ends[name] = entryEnds[entries] = total; next }
 /^[ \t\r]*(#|$)/ { next }
 match($0, /^("[^"\\]+"|'[^']+'|[A-Za-z0-9_][^ \t:]*)[ \t]*:([ \t\r]|$)/) {

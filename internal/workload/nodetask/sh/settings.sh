@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # The parts of task.sh share variables.
-# RKE2's configuration as RKE2 reads it, now and after the change. Only merge.awk reads the YAML.
+# RKE2's configuration as RKE2 reads it, now and after the change.
 
 # needed_keys: prints the keys for which the task asks current_value and desired_value.
 needed_keys() {
