@@ -96,6 +96,22 @@ func TestCommandLine(t *testing.T) {
 	g.Expect(entries).To(HaveLen(1), "only the manifest is left")
 }
 
+func TestKeptLogsIncludeThoseOfRunningMachines(t *testing.T) {
+	g := NewWithT(t)
+	c := commandLine{t: t, dir: t.TempDir()}
+	t.Cleanup(func() { c.lab("down") })
+	manifest, err := filepath.Abs("../manifests/three-servers.yaml")
+	g.Expect(err).NotTo(HaveOccurred())
+	output, code := c.lab("up", "-f", manifest)
+	g.Expect(code).To(BeZero(), output)
+	onDisk := filepath.Join(c.dir, ".lab/machines/*/var/log/cloud-init-output.log")
+	g.Eventually(filepath.Glob, commandTimeout, time.Second).WithArguments(onDisk).ShouldNot(BeEmpty())
+
+	output, code = c.lab("down", "--keep")
+	g.Expect(code).To(BeZero(), output)
+	g.Expect(filepath.Glob(filepath.Join(c.dir, ".lab/logs/machines/*/cloud-init-output.log"))).NotTo(BeEmpty())
+}
+
 func TestInterruptedStartLeavesNothing(t *testing.T) {
 	g := NewWithT(t)
 	c := commandLine{t: t, dir: t.TempDir()}

@@ -101,10 +101,8 @@ func (h *host) run(ctx context.Context, stdin io.Reader) error {
 	}
 	h.report(Progress{Ready: true})
 	<-ctx.Done()
-	if h.Releases != "" {
-		// Their control groups do not end with the processes.
-		h.lab.machines.Close()
-	}
+	// The end of the processes alone would leave their control groups, and would not keep their logs.
+	h.lab.machines.Close()
 	return nil
 }
 

@@ -260,7 +260,7 @@ func (m *Manager) Remove(name string) error {
 	return nil
 }
 
-// Close kills all machines. Their disks remain.
+// Close kills all machines, and moves their logs to those of the lab. Their disks remain.
 func (m *Manager) Close() {
 	for _, info := range m.List() {
 		// A machine that was removed in the meantime needs no kill.
