@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -58,11 +59,15 @@ func (h history) isTakenBack(deletion timeline.Event) bool {
 	return restart.Begins(timeline.StepSwitch) && last(before, is(timeline.ServersRedefined)).At.After(restart.At.Add(-watchLag))
 }
 
+func (h history) mayRequireInPlace(at time.Time) bool {
+	return slices.Contains(h.around(at, desires(timeline.Server, timeline.PartMode)), "Require")
+}
+
 // sparesOutdated reports whether a healthy server was deleted while an outdated one stayed. The mode Require may keep the
 // outdated server, which is then changed in place.
 func (h history) sparesOutdated(deletion timeline.Event) bool {
 	at := deletion.At
-	if h.mayBeUnhealthy(deletion.Machine, at) || slices.Contains(h.around(at, desires(timeline.Server, timeline.PartMode)), "Require") {
+	if h.mayBeUnhealthy(deletion.Machine, at) || h.mayRequireInPlace(at) {
 		return false
 	}
 	return slices.ContainsFunc(h.staying(timeline.Server, at), func(other string) bool {

@@ -55,7 +55,8 @@ func (h history) budgetHeld() timeline.Finding {
 			delete(running, e.Object)
 		}
 		// Restored data contain pods of previous Machines.
-		if isPrevious := h.givenUp(e.Node, e.At) || (restored && gone[e.Node]); e.Kind == timeline.PodRunning && !isPrevious {
+		isPrevious := h.givenUp(e.Node, e.At) || (restored && gone[e.Node])
+		if is(timeline.PodRunning, timeline.PodRestarted)(e) && !isPrevious {
 			running[e.Object] = e.Node
 		}
 		for pod, node := range running {

@@ -85,6 +85,11 @@ func (h history) revertEnough() timeline.Finding {
 		case e.Kind == timeline.MachineCreated && broken:
 			bad = append(bad, e.Machine)
 		case e.Kind == timeline.AdviceFollowed && slices.Contains(bad, e.Machine) && h.working(h.nodeOf(e.Machine), e.At):
+			// An exception of I3: only a replacement helps a server that has never joined, and Require replaces none.
+			neverJoined := h.lastOfNode(h.nodeOf(e.Machine), e.At, timeline.NodeReady).Kind == ""
+			if neverJoined && h.mayRequireInPlace(e.At) {
+				continue
+			}
 			faults = append(faults, fmt.Sprintf("the operator had to delete Machine %s: %s", e.Machine, e.Detail))
 		}
 	}

@@ -165,6 +165,22 @@ func TestNodeOf(t *testing.T) {
 	}
 }
 
+func TestOnlyALaterContainerIsARestart(t *testing.T) {
+	since := func(seconds int64) *corev1.Pod {
+		state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Unix(seconds, 0)}}
+		return &corev1.Pod{
+			Spec:   corev1.PodSpec{NodeName: "n"},
+			Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{State: state}}},
+		}
+	}
+	// Restored data have the earlier start.
+	for start, want := range map[int64][]timeline.Event{1: nil, 2: nil, 3: {{Kind: timeline.PodRestarted, Node: "n", Object: "/"}}} {
+		if diff := cmp.Diff(want, podEvents(since(2), since(start), false)); diff != "" {
+			t.Errorf("start at %d: %s", start, diff)
+		}
+	}
+}
+
 func TestPodEventsCarryTheRevisionOfTheChange(t *testing.T) {
 	log := &timeline.Log{}
 	tell := record(log, podEvents)

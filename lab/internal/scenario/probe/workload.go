@@ -3,6 +3,7 @@ package probe
 import (
 	"context"
 	"reflect"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -97,6 +98,8 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 	}
 	if now.Status.Phase == corev1.PodRunning && before.Status.Phase != corev1.PodRunning {
 		add(timeline.PodRunning)
+	} else if now.DeletionTimestamp == nil && runningSince(now).After(runningSince(before)) {
+		add(timeline.PodRestarted)
 	}
 	if now.DeletionTimestamp != nil && before.DeletionTimestamp == nil {
 		add(timeline.PodTerminating)
@@ -105,6 +108,16 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 		add(timeline.PodGone)
 	}
 	return out
+}
+
+// runningSince returns the start of the first running container, or zero.
+func runningSince(pod *corev1.Pod) time.Time {
+	for _, c := range pod.Status.ContainerStatuses {
+		if running := c.State.Running; running != nil {
+			return running.StartedAt.Time
+		}
+	}
+	return time.Time{}
 }
 
 func budgetEvents(before, now *policyv1.PodDisruptionBudget, _ bool) []timeline.Event {

@@ -56,6 +56,8 @@ const (
 	PodRunning     Kind = "pod-running"
 	PodTerminating Kind = "pod-terminating"
 	PodGone        Kind = "pod-gone"
+	// PodRestarted: the container of a running pod has started again, such as on a restored server with the name of a previous one.
+	PodRestarted Kind = "pod-restarted"
 	// LeaseRenewed: the kubelet renewed its Lease; At is the kubelet's own renewal time (Node).
 	LeaseRenewed Kind = "lease-renewed"
 	// MemberAdded: an etcd member appeared (Node, Object = member name, Detail = "learner" or "voter").
