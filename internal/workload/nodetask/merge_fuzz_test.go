@@ -162,6 +162,9 @@ func (s *spelling) UnmarshalText(text []byte) error {
 }
 
 func spellingOf(config string, r reading) []string {
+	if r.name == nil {
+		return nil // The map would answer with the YAML key null.
+	}
 	var keys map[any]spelling
 	_ = yamlv2.Unmarshal([]byte(config+"\n"), &keys) // The merge must refuse what fails here.
 	return keys[r.name]
