@@ -117,6 +117,7 @@ func TestEachCheckCanFail(t *testing.T) {
 		"advice after a revert":          {"spec-broken machine-created:d spec-reverted advice-followed:d", []string{RuleRevert}},
 		"Require keeps a bad joiner":     {"part-desired::mode=Require spec-broken machine-created:d spec-reverted advice-followed:d", nil},
 		"Require keeps a joined server":  {"part-desired::mode=Require spec-broken machine-created:d node-ready:d spec-reverted advice-followed:d", []string{RuleRevert}},
+		"Require keeps an unready Node":  {"part-desired::mode=Require spec-broken machine-created:d node-not-ready:d spec-reverted advice-followed:d", []string{RuleRevert}},
 		"advice for a destroyed host":    {"spec-broken machine-created:d spec-reverted fault-began:d advice-followed:d", nil},
 		"a confirmed restore":            {"restore-confirmed" + restore, nil},
 		"a restore without confirmation": {restore, []string{RuleDrained, RuleDeleted, RuleHost, RuleBudget, RuleQuorum}},

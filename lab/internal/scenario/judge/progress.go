@@ -86,7 +86,7 @@ func (h history) revertEnough() timeline.Finding {
 			bad = append(bad, e.Machine)
 		case e.Kind == timeline.AdviceFollowed && slices.Contains(bad, e.Machine) && h.working(h.nodeOf(e.Machine), e.At):
 			// An exception of I3: only a replacement helps a server that has never joined, and Require replaces none.
-			neverJoined := h.lastOfNode(h.nodeOf(e.Machine), e.At, timeline.NodeReady).Kind == ""
+			neverJoined := h.lastOfNode(h.nodeOf(e.Machine), e.At, timeline.NodeReady, timeline.NodeNotReady).Kind == ""
 			if neverJoined && h.mayRequireInPlace(e.At) {
 				continue
 			}

@@ -173,10 +173,16 @@ func TestOnlyALaterContainerIsARestart(t *testing.T) {
 			Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{State: state}}},
 		}
 	}
+	terminated := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{StartedAt: metav1.Unix(2, 0)}}
+	ended, waiting := since(2), since(2)
+	ended.Status.ContainerStatuses = []corev1.ContainerStatus{{State: terminated}}
+	waiting.Status.ContainerStatuses = []corev1.ContainerStatus{{LastTerminationState: terminated}}
 	// Restored data have the earlier start.
 	for start, want := range map[int64][]timeline.Event{1: nil, 2: nil, 3: {{Kind: timeline.PodRestarted, Node: "n", Object: "/"}}} {
-		if diff := cmp.Diff(want, podEvents(since(2), since(start), false)); diff != "" {
-			t.Errorf("start at %d: %s", start, diff)
+		for name, before := range map[string]*corev1.Pod{"running": since(2), "ended": ended, "waiting": waiting} {
+			if diff := cmp.Diff(want, podEvents(before, since(start), false)); diff != "" {
+				t.Errorf("%s container, start at %d: %s", name, start, diff)
+			}
 		}
 	}
 }

@@ -98,7 +98,7 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 	}
 	if now.Status.Phase == corev1.PodRunning && before.Status.Phase != corev1.PodRunning {
 		add(timeline.PodRunning)
-	} else if now.DeletionTimestamp == nil && runningSince(now).After(runningSince(before)) {
+	} else if now.DeletionTimestamp == nil && hasRestarted(before, now) {
 		add(timeline.PodRestarted)
 	}
 	if now.DeletionTimestamp != nil && before.DeletionTimestamp == nil {
@@ -108,6 +108,19 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 		add(timeline.PodGone)
 	}
 	return out
+}
+
+// hasRestarted reports whether a container runs that is newer than all known ones. Restored data have an older one.
+func hasRestarted(before, now *corev1.Pod) bool {
+	since := runningSince(now)
+	for _, c := range before.Status.ContainerStatuses {
+		for _, ended := range []*corev1.ContainerStateTerminated{c.State.Terminated, c.LastTerminationState.Terminated} {
+			if ended != nil && !since.After(ended.StartedAt.Time) {
+				return false
+			}
+		}
+	}
+	return since.After(runningSince(before))
 }
 
 // runningSince returns the start of the first running container, or zero.
