@@ -1,5 +1,10 @@
 package model
 
+import (
+	"maps"
+	"slices"
+)
+
 // ServerProblem is why a server is not known to be healthy.
 type ServerProblem int
 
@@ -44,6 +49,24 @@ func (s *Observation) ProblemOf(m *Machine) ServerProblem {
 
 // IsHealthy reports whether a server has NoProblem.
 func (s *Observation) IsHealthy(m *Machine) bool { return s.ProblemOf(m) == NoProblem }
+
+// UnreadHealth returns why the Node, the static pods or the member of a server could not be read, if nothing else is wrong
+// with the server. Such a server is no reason to create or delete a Machine.
+func (s *Observation) UnreadHealth(m *Machine) (reason string, unread bool) {
+	if m.NodeName == "" || m.HostGone() || s.IsHealthy(m) || s.IsUnhealthy(m) || s.HasLeft(m) {
+		return "", false
+	}
+	if member, listed := s.MemberOf(m.Name); listed && !member.Healthy() {
+		// A member that stays unreachable may have stopped.
+		return member.Answers.Reason, m.Node.Known && m.UnhealthyFor < FailureAfter
+	}
+	for _, name := range slices.Sorted(maps.Keys(m.Components)) {
+		if c := m.Components[name]; !c.Known {
+			return c.Reason, true
+		}
+	}
+	return m.Node.Reason, true
+}
 
 // HasLeft reports whether RKE2 has removed the member of a staying server, usually
 // because a user deleted the Node. Such a server does not join again.

@@ -30,24 +30,30 @@ func (v *view) makeSafe(m *model.Machine, member model.Member) (model.Decision, 
 // keepLastHealthy holds a healthy server until a staying server is healthy, too. A
 // voter alone does not replace a server: its scheduler may crash.
 func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
-	if !v.isLastHealthy(m) {
+	if !v.isLastHealthy(m, v.IsHealthy) {
 		return pass()
+	}
+	if w, unread := v.unreadWait(m); unread && !v.isLastHealthy(m, v.mayBeHealthy) {
+		return wait(w)
 	}
 	return v.replace(m, quorum.Verdict{Why: "no healthy server would remain"})
 }
 
 // isLastHealthy reports whether a leaving server is healthy, no staying server is, and too
 // few deleted servers are; or whether the server has the last working API server. A
-// removal that has begun continues.
-func (v *view) isLastHealthy(m *model.Machine) bool {
+// removal that has begun continues. healthy decides which other servers count.
+func (v *view) isLastHealthy(m *model.Machine, healthy func(*model.Machine) bool) bool {
 	isFullServer := m.Node.Known && v.joined(m)
 	if !isFullServer || v.isEnding(m) || v.stageOf(m) == released {
 		return false
 	}
 	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || (listed && !member.Healthy()) {
-		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && v.joined(other) && servesAPI(other) })
+		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool {
+			_, unread := v.UnreadHealth(other)
+			return other != m && v.joined(other) && servesAPI(other) && (!unread || healthy(other))
+		})
 	}
-	return !slices.ContainsFunc(v.staying, v.IsHealthy) && v.remainingAfter(m, v.IsHealthy) < max(1, v.votersToKeep())
+	return !slices.ContainsFunc(v.staying, healthy) && v.remainingAfter(m, healthy) < max(1, v.votersToKeep())
 }
 
 // servesAPI reports whether the API server of a server works. A kubelet reports only
@@ -217,6 +223,11 @@ func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
 	}
 	if have >= want || v.isFull() {
 		return v.keepLastHealthy(m)
+	}
+	// In an outage that lasts, a new server may bring the API back.
+	mayBeEnough := v.remainingAfter(m, v.mayServe) >= want && !v.outageLasts()
+	if w, unread := v.unreadWait(m); unread && mayBeEnough {
+		return wait(w)
 	}
 	return v.replace(m, quorum.Verdict{Why: fmt.Sprintf("%d healthy servers would remain, %d are required", have, want)})
 }

@@ -224,17 +224,18 @@ func (v *view) leaverWaitsFor(m *model.Machine) bool {
 	if m == v.switching() {
 		return true
 	}
-	return v.IsUnhealthy(m) && v.isLastHealthy(v.leaver) && !v.anotherLeavesUnhealthy(v.leaver)
+	return v.IsUnhealthy(m) && v.isLastHealthy(v.leaver, v.mayBeHealthy) && !v.anotherLeavesUnhealthy(v.leaver)
 }
 
 // worseServer returns the wait for another server that stays and is unhealthy while
 // m, although marked, is not.
 func (v *view) worseServer(m *model.Machine) (model.Wait, bool) {
-	if !v.IsHealthy(m) {
+	// If no Node can be read, the cause may be the API server of m.
+	if !m.Node.Known || !v.mayBeHealthy(m) {
 		return model.Wait{}, false
 	}
 	for _, other := range v.staying {
-		if w, unhealthy := v.unhealthyWait(other); unhealthy {
+		if w, unhealthy := v.unhealthyWait(other); unhealthy && other != m {
 			return w, true
 		}
 	}

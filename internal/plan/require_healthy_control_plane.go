@@ -79,6 +79,9 @@ func (v *view) unhealthyWait(m *model.Machine) (model.Wait, bool) {
 	case model.ComponentNotHealthy:
 		names := slices.Sorted(maps.Keys(m.Components))
 		name := names[slices.IndexFunc(names, func(name string) bool { return !m.Components[name].Known || !m.Components[name].Value })]
+		if reason, unread := v.UnreadHealth(m); unread {
+			return v.waitForServer(m, "the health of Machine %s is unknown: %s", m.Name, reason), true
+		}
 		return v.waitForServer(m, "%s of Machine %s is not healthy: %s", name, m.Name, m.Components[name].Reason), true
 	default:
 		return v.waitForServer(m, "Node %s of Machine %s is not Ready", m.NodeName, m.Name), true

@@ -38,7 +38,7 @@ var waitForOverdueRestart = Rule{
 		w := forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported the result of its restart in time%s", m.Name, hostSays(m)), advice),
 			model.CauseOverdue, remedies...)
 		mayBeDeleted := !m.Change.Desired && !m.Paused && !m.Deleting
-		if !mayBeDeleted || v.IsHealthy(m) || !v.isSpare(m) {
+		if !mayBeDeleted || v.mayBeHealthy(m) || !v.isSpare(m) {
 			return wait(w)
 		}
 		if held := v.replacementHeld(); len(held) > 0 {
