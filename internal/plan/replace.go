@@ -50,7 +50,10 @@ func (v *view) isLastHealthy(m *model.Machine, healthy func(*model.Machine) bool
 	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || (listed && !member.Healthy()) {
 		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool {
 			_, unread := v.UnreadHealth(other)
-			return other != m && v.joined(other) && servesAPI(other) && (!unread || healthy(other))
+			if unread && !healthy(other) {
+				return false
+			}
+			return other != m && v.joined(other) && servesAPI(other)
 		})
 	}
 	return !slices.ContainsFunc(v.staying, healthy) && v.remainingAfter(m, healthy) < max(1, v.votersToKeep())
