@@ -68,6 +68,14 @@ func (s *Observation) UnreadHealth(m *Machine) (reason string, unread bool) {
 	return m.Node.Reason, true
 }
 
+// UnreadMember is UnreadHealth for a server whose etcd member has not responded.
+func (s *Observation) UnreadMember(m *Machine) (reason string, unread bool) {
+	if member, listed := s.MemberOf(m.Name); !listed || member.Answers.Known {
+		return "", false
+	}
+	return s.UnreadHealth(m)
+}
+
 // HasLeft reports whether RKE2 has removed the member of a staying server, usually
 // because a user deleted the Node. Such a server does not join again.
 func (s *Observation) HasLeft(m *Machine) bool {

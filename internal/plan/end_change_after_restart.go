@@ -31,7 +31,7 @@ var endChangeAfterRestart = Rule{
 // outcomeOf returns how a restart ends, and whether the restart ends now.
 func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 	c := m.Change
-	responds := servesAPI(m) || (c.State == model.ChangeFailed && m.Node.Value.Ready != model.ConditionUnknown)
+	responds := isKnownToServeAPI(m) || (c.State == model.ChangeFailed && m.Node.Value.Ready != model.ConditionUnknown)
 	// Until the server is back, MachineHealthChecks and other rules would take the restart for a failure.
 	back := m.Deleting || c.Overdue || responds
 	switch c.State {

@@ -106,6 +106,14 @@ func silent(i int) change {
 	return member(i, func(m *model.Member) { m.Answers = model.Unknown[bool]("no answer", now) })
 }
 
+// staysSilent is a member that has been unreachable for longer than a failed request explains.
+func staysSilent(i int) change {
+	return func(s *model.Observation) {
+		silent(i)(s)
+		machine(i, func(m *model.Machine) { m.UnhealthyFor = model.FailureAfter })(s)
+	}
+}
+
 func removed(id uint64) change {
 	return func(s *model.Observation) {
 		var rest []model.Member

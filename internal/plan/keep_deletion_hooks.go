@@ -36,7 +36,7 @@ var keepDeletionHooks = Rule{
 // a drained server has become the last healthy one. Unhealthy servers then leave first.
 func (v *view) leavesAgain(m *model.Machine) bool {
 	s := v.stageOf(m)
-	becameLastHealthy := s == drained && v.anotherLeavesUnhealthy(m) && v.isLastHealthy(m, v.mayBeHealthy)
+	becameLastHealthy := s == drained && v.anotherLeavesUnhealthy(m) && v.isLastHealthy(m)
 	return s == beforeDrain || becameLastHealthy
 }
 

@@ -60,7 +60,7 @@ func TestBeforeTheDrain(t *testing.T) {
 		},
 		{
 			name:   "an unhealthy member needs no replacement",
-			given:  healthy(3, silent(1), deleting(1, model.PhaseWaitingForPreDrain), excluded(1, time.Minute)),
+			given:  healthy(3, staysSilent(1), deleting(1, model.PhaseWaitingForPreDrain), excluded(1, time.Minute)),
 			action: model.ReleasePreDrainHook{Machine: "cp-1"},
 		},
 		{

@@ -23,6 +23,9 @@ func (v *view) makeSafe(m *model.Machine, member model.Member) (model.Decision, 
 	if have >= want || voteIsLost || v.isFull() {
 		return v.keepLastHealthy(m)
 	}
+	if reason, unread := v.UnreadMember(m); unread {
+		return wait(unreadMemberWait(m, reason))
+	}
 	verdict.Why = fmt.Sprintf("%d healthy voters would remain, %d are required", have, want)
 	return v.replace(m, verdict)
 }
@@ -30,44 +33,51 @@ func (v *view) makeSafe(m *model.Machine, member model.Member) (model.Decision, 
 // keepLastHealthy holds a healthy server until a staying server is healthy, too. A
 // voter alone does not replace a server: its scheduler may crash.
 func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
-	if !v.isLastHealthy(m, v.IsHealthy) {
+	if !v.mayBeLastHealthy(m) {
 		return pass()
 	}
-	if w, unread := v.unreadWait(m); unread && !v.isLastHealthy(m, v.mayBeHealthy) {
+	if w, unread := v.unreadWait(m); unread && !v.isLastHealthy(m) {
 		return wait(w)
 	}
 	return v.replace(m, quorum.Verdict{Why: "no healthy server would remain"})
 }
 
-// isLastHealthy reports whether a leaving server is healthy, no staying server is, and too
+// isLastHealthy is isLast if all that could not be read of the other servers works.
+func (v *view) isLastHealthy(m *model.Machine) bool { return v.isLast(m, v.mayBeHealthy, servesAPI) }
+
+// mayBeLastHealthy is isLast if all that could not be read of the other servers has failed.
+func (v *view) mayBeLastHealthy(m *model.Machine) bool {
+	return v.isLast(m, v.IsHealthy, func(other *model.Machine) bool {
+		_, unread := v.UnreadHealth(other)
+		return isKnownToServeAPI(other) && !unread
+	})
+}
+
+// isLast reports whether a leaving server is healthy, no staying server is, and too
 // few deleted servers are; or whether the server has the last working API server. A
-// removal that has begun continues. healthy decides which other servers count.
-func (v *view) isLastHealthy(m *model.Machine, healthy func(*model.Machine) bool) bool {
+// removal that has begun continues. healthy and serves decide which other servers count.
+func (v *view) isLast(m *model.Machine, healthy, serves func(*model.Machine) bool) bool {
 	isFullServer := m.Node.Known && v.joined(m)
 	if !isFullServer || v.isEnding(m) || v.stageOf(m) == released {
 		return false
 	}
 	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || (listed && !member.Healthy()) {
 		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool {
-			_, unread := v.UnreadHealth(other)
-			if unread && !healthy(other) {
-				return false
-			}
-			return other != m && v.joined(other) && servesAPI(other)
+			return other != m && v.joined(other) && serves(other)
 		})
 	}
 	return !slices.ContainsFunc(v.staying, healthy) && v.remainingAfter(m, healthy) < max(1, v.votersToKeep())
 }
 
-// servesAPI reports whether the API server of a server works. A kubelet reports only
-// through that API server.
+// servesAPI reports whether the API server of a server works, as far as it could be read. A kubelet
+// reports only through that API server.
 func servesAPI(m *model.Machine) bool {
 	pod := m.Components["kube-apiserver"]
 	return kubeletReports(m) && (pod.Value || !pod.Known)
 }
 
 func runsButStaysUnhealthy(m *model.Machine) bool {
-	return m.UnhealthyFor >= model.FailureAfter && servesAPI(m)
+	return m.UnhealthyFor >= model.FailureAfter && isKnownToServeAPI(m)
 }
 
 // anotherLeavesUnhealthy reports whether another deleted server is unhealthy.
@@ -77,11 +87,12 @@ func (v *view) anotherLeavesUnhealthy(than *model.Machine) bool {
 
 // mayVote reports whether the quorum may rest on a member. A member is unreachable
 // while its kubelet restarts or its host reboots. That is no reason to do without a
-// replacement, until the server is proven to have failed. A server without a Node has
-// never served, and needs no replacement.
+// replacement, until the server is proven to have failed. Nor is one unanswered request.
+// A server without a Node has never served, and needs no replacement.
 func (v *view) mayVote(m *model.Machine, member model.Member) bool {
 	_, failed := v.HasFailed(m)
-	unreachable := !member.Answers.Known && !m.NodeReady()
+	_, unread := v.UnreadMember(m)
+	unreachable := unread || (!member.Answers.Known && !m.NodeReady())
 	mayComeBack := member.Voter() && unreachable && !failed
 	return m.NodeName != "" && (member.HealthyVoter() || mayComeBack)
 }

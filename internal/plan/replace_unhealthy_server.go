@@ -224,7 +224,7 @@ func (v *view) leaverWaitsFor(m *model.Machine) bool {
 	if m == v.switching() {
 		return true
 	}
-	return v.IsUnhealthy(m) && v.isLastHealthy(v.leaver, v.mayBeHealthy) && !v.anotherLeavesUnhealthy(v.leaver)
+	return v.IsUnhealthy(m) && v.isLastHealthy(v.leaver) && !v.anotherLeavesUnhealthy(v.leaver)
 }
 
 // worseServer returns the wait for another server that stays and is unhealthy while

@@ -77,11 +77,11 @@ func (v *view) unhealthyWait(m *model.Machine) (model.Wait, bool) {
 		trouble, _ := member.UnhealthyReason()
 		return v.waitForServer(m, "etcd member %s of Machine %s is not healthy: the member %s", member.Label(), m.Name, trouble), true
 	case model.ComponentNotHealthy:
-		names := slices.Sorted(maps.Keys(m.Components))
-		name := names[slices.IndexFunc(names, func(name string) bool { return !m.Components[name].Known || !m.Components[name].Value })]
 		if reason, unread := v.UnreadHealth(m); unread {
 			return v.waitForServer(m, "the health of Machine %s is unknown: %s", m.Name, reason), true
 		}
+		names := slices.Sorted(maps.Keys(m.Components))
+		name := names[slices.IndexFunc(names, func(name string) bool { return !m.Components[name].Known || !m.Components[name].Value })]
 		return v.waitForServer(m, "%s of Machine %s is not healthy: %s", name, m.Name, m.Components[name].Reason), true
 	default:
 		return v.waitForServer(m, "Node %s of Machine %s is not Ready", m.NodeName, m.Name), true

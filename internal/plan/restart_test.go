@@ -84,9 +84,7 @@ func toReplace(i int) change {
 
 func apiDown(s *model.Observation) {
 	membersUnknown(s)
-	for i := range s.Machines {
-		s.Machines[i].Node = model.Unknown[model.Node]("connection refused", now)
-	}
+	nodesUnread(s)
 }
 
 func withDatastore(d model.Datastore) change {

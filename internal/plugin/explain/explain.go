@@ -288,7 +288,19 @@ func (in Input) managerKnowsMore() bool {
 	if !s.ControlPlane.Initialized && !s.WorkloadObserved() && !in.Reported.Stale {
 		return true
 	}
-	return isLimited || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported)
+	dependsOnDuration := repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported) || leavesUnreachable(s, d, in.Reported)
+	return isLimited || dependsOnDuration
+}
+
+// leavesUnreachable reports whether both decisions wait for a deleted server whose etcd member is unreachable. Only the
+// manager knows whether that has lasted long enough for the server to go on.
+func leavesUnreachable(s model.Observation, own model.Decision, r Reported) bool {
+	if len(own.Waits) == 0 || len(r.Waits) == 0 || own.Waits[0].Cause != model.CauseUnreachable {
+		return false
+	}
+	m, _ := s.MachineByName(own.Waits[0].Machine)
+	_, unread := s.UnreadMember(&m)
+	return m.Deleting && unread && r.Waits[0].Machine == m.Name
 }
 
 // afterPause returns the decision at the end of a pause, and d for a control plane that is not paused or not fully visible.

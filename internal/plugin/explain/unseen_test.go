@@ -32,3 +32,20 @@ func TestRefusedDryRunOfTheManagerIsShown(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheManagerKnowsHowLongAMemberIsUnreachable(t *testing.T) {
+	in := healthy(3)
+	m := &in.Observation.Machines[0]
+	in.Observation.Etcd.Members.Value[0].Answers = model.Unknown[bool]("no route to host", now)
+	m.Deleting, m.Phase = true, model.PhaseWaitingForPreDrain
+	m.Node.Value.Excluded, m.UnhealthyFor = true, model.FailureAfter
+	manager := plan.Decide(in.Observation).Waits[0]
+	m.UnhealthyFor = 0
+	if own := explained(in).Waits[0]; own.Cause != model.CauseUnreachable || own.Message == manager.Message {
+		t.Fatalf("without a report: %+v", own)
+	}
+	in.Reported.Waits = []Wait{{Wait: manager}}
+	if shown := explained(in).Waits[0]; shown.Message != manager.Message {
+		t.Errorf("%q, want %q", shown.Message, manager.Message)
+	}
+}
