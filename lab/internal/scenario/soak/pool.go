@@ -56,6 +56,9 @@ func withPool(spec harness.Spec, pool string) harness.Spec {
 	return spec
 }
 
+// cleanHost is the advice of a refused bootstrap. An uninstall beside a running bootstrap can leave data, but no script.
+const cleanHost = "rke2-uninstall.sh || { systemctl stop rke2-server rke2-agent; rm -rf /etc/rancher/rke2 /var/lib/rancher/rke2; }"
+
 // tendHosts cleans each host whose bootstrap has refused the data of another Machine, and repeats the bootstrap.
 func (o *operator) tendHosts(ctx context.Context) {
 	if o.Spec.Pool == nil || o.Spec.Pool.Cleanup == infrav1.CleanupWipe {
@@ -77,7 +80,7 @@ func (o *operator) tendHosts(ctx context.Context) {
 		}
 		o.Run.Note("cleaning the host of %s", m.Name)
 		clean, cancel := context.WithTimeout(ctx, o.stall)
-		_, _ = o.Run.Script(clean, host, "rke2-uninstall.sh; rm "+paths.BootstrapFailure+"; setsid sh "+script+" >/dev/null 2>&1 &")
+		_, _ = o.Run.Script(clean, host, cleanHost+"; rm "+paths.BootstrapFailure+"; setsid sh "+script+" >/dev/null 2>&1 &")
 		cancel()
 	}
 }
