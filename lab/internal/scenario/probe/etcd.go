@@ -268,7 +268,11 @@ func memberEvents(before, now []Member, oldLeader uint64) []timeline.Event {
 		}
 	}
 	for _, b := range before {
-		if b.Name != "" && !slices.ContainsFunc(now, func(m Member) bool { return m.ID == b.ID }) {
+		switch {
+		case slices.ContainsFunc(now, func(m Member) bool { return m.ID == b.ID }):
+		case b.Name == "":
+			out = append(out, timeline.Event{Kind: timeline.UnstartedMemberGone})
+		default:
 			out = append(out, timeline.Event{Kind: timeline.MemberGone, Node: b.Node, Object: b.Name})
 		}
 	}

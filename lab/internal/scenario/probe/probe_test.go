@@ -144,6 +144,7 @@ func TestMemberEvents(t *testing.T) {
 	}{
 		"first":           {nil, []Member{a}, 0, []timeline.Kind{timeline.MemberAdded, timeline.LeaderChanged}},
 		"not yet started": {[]Member{a}, []Member{a, unstarted}, 1, nil},
+		"never started":   {[]Member{a, unstarted}, []Member{a}, 1, []timeline.Kind{timeline.UnstartedMemberGone}},
 		"started":         {[]Member{a, unstarted}, []Member{a, b}, 1, []timeline.Kind{timeline.MemberAdded}},
 		"promoted":        {[]Member{a, b}, []Member{a, voter}, 1, []timeline.Kind{timeline.MemberVoter}},
 		"leads":           {[]Member{a, voter}, []Member{follower, leader}, 1, []timeline.Kind{timeline.LeaderChanged}},

@@ -66,6 +66,8 @@ const (
 	MemberVoter Kind = "member-voter"
 	// MemberGone: a member left etcd's list (Node, Object = member name).
 	MemberGone Kind = "member-gone"
+	// UnstartedMemberGone: a member without a name left etcd's list, such as the placeholder that blocks joins.
+	UnstartedMemberGone Kind = "unstarted-member-gone"
 	// MemberRemoved: a member's log contains the removal of another member. At is the time stamp of the log (Node,
 	// Object = name of the removed member).
 	MemberRemoved Kind = "member-removed"

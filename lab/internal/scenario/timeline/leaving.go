@@ -186,7 +186,7 @@ func checkRPCs(events []Event) Finding {
 			if _, err := fmt.Sscan(e.Detail, &n); err == nil {
 				counts[e.Object] += n
 			}
-		case MemberGone:
+		case MemberGone, UnstartedMemberGone:
 			gone++
 		default:
 			// Only these are counted.

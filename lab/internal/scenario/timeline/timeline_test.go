@@ -82,6 +82,13 @@ func TestCheckLeavingAcceptsTheRightOrder(t *testing.T) {
 	}
 }
 
+func TestThePlaceholderIsAMemberThatWent(t *testing.T) {
+	s := upgrade()
+	s.add(300, Event{Kind: UnstartedMemberGone})
+	s.add(301, Event{Kind: RemoveRPC, Object: "OK", Detail: "1"})
+	expectOrder(t, s)
+}
+
 // breaks reports whether the checks find that a rule was broken.
 func breaks(s *script, rule string) bool {
 	return slices.ContainsFunc(Violations(CheckLeaving(sorted(s))), func(f Finding) bool { return f.Rule == rule })

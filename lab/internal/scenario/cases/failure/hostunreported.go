@@ -3,6 +3,7 @@ package failure
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -30,8 +31,19 @@ func playHostUnreported(ctx context.Context, r *harness.Run) {
 	victim := strangerOf(ctx, c, first.Name)
 	c.DeleteMachine(ctx, victim)
 	c.WaitServersGone(ctx, victim.Name)
+	if !hadNode(r, victim.Name) {
+		r.Note("%s has left before its Node registered", victim.Name)
+		c.Hurt[victim.Name] = harness.DeadHost
+	}
 	c.End(ctx, harness.VersionOld)
 	checkMemberFirst(r, victim.Name)
+}
+
+// hadNode reports whether a Node was ever seen. The registration of a new voter races with the deletion of its Machine.
+func hadNode(r *harness.Run, name string) bool {
+	return slices.ContainsFunc(r.Log.Events(), func(e timeline.Event) bool {
+		return e.Node == name && (e.Kind == timeline.NodeReady || e.Kind == timeline.NodeNotReady)
+	})
 }
 
 // useSlowHosts has the servers replaced by hosts that are reported late.
