@@ -281,7 +281,7 @@ func TestNoAdviceToDeleteAMachineThatIsAlreadyDeleted(t *testing.T) {
 		given   model.Observation
 		deletes bool
 	}{
-		"stays":    {healthy(3, surge(0), silent(2), machine(2, func(m *model.Machine) { m.UnhealthyFor = model.FailureAfter }), deleting(1, model.PhaseWaitingForPreTerm)), true},
+		"stays":    {healthy(3, surge(0), staysSilent(2), deleting(1, model.PhaseWaitingForPreTerm)), true},
 		"just now": {healthy(3, surge(0), silent(2), deleting(1, model.PhaseWaitingForPreTerm)), false},
 		"deleted":  {healthy(3, surge(0), silent(2), deleting(1, model.PhaseWaitingForPreTerm), deleting(2, model.PhaseWaitingForPreDrain)), false},
 	} {
