@@ -16,7 +16,8 @@ import (
 var HostUnreported = harness.Scenario{
 	Name: "host-unreported",
 	Purpose: "The second server joins and votes before the infrastructure provider reports the host, and a user deletes its " +
-		"Machine. The host is released only after the etcd member is removed.",
+		"Machine at once. The user deletes the next such Machine after its Node has registered, and that server is drained. " +
+		"Each host is released only after the etcd member is removed.",
 	Play: playHostUnreported,
 }
 
@@ -35,8 +36,19 @@ func playHostUnreported(ctx context.Context, r *harness.Run) {
 		r.Note("%s has left before its Node registered", victim.Name)
 		c.Hurt[victim.Name] = harness.DeadHost
 	}
+	registered := strangerOf(ctx, c, first.Name)
+	waitForNode(ctx, r, registered.Name)
+	c.DeleteMachine(ctx, registered)
+	c.WaitServersGone(ctx, registered.Name)
 	c.End(ctx, harness.VersionOld)
 	checkMemberFirst(r, victim.Name)
+	checkMemberFirst(r, registered.Name)
+}
+
+func waitForNode(ctx context.Context, r *harness.Run, name string) {
+	harness.Require(r.WaitFor(ctx, "the Node of "+name, func(context.Context) (bool, string, error) {
+		return hadNode(r, name), "no Node", nil
+	}))
 }
 
 // hadNode reports whether a Node was ever seen. The registration of a new voter races with the deletion of its Machine.
