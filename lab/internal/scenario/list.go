@@ -34,7 +34,7 @@ func All() []harness.Scenario {
 		rollout.FoundingBug, adoption.Takeover, move.Cluster, move.SelfHosted, move.SelfHostedSingle, rollout.ClusterClassUpgrade,
 		scripted.BadChangeSurgeZero, scripted.BadChangeReverted,
 		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.FailedWorker, inplace.BadFlag, inplace.HealthGate, inplace.WaitingUpgrade,
-		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
+		rotation.KeysSingle, rotation.KeysUnsaved, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
 		rotation.Three, inplace.PatchThree, rotation.One, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout, move.Stopped,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,

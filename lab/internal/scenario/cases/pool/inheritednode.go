@@ -94,19 +94,7 @@ func bringBack(ctx context.Context, c *harness.Cluster, old *corev1.Node) *clust
 // refuseDeletionOfNodes returns when the workload cluster refuses the deletion of Nodes, until the result is deleted.
 func refuseDeletionOfNodes(ctx context.Context, c *harness.Cluster) client.Object {
 	c.Run.Note("refusing the deletion of Nodes")
-	meta := metav1.ObjectMeta{Name: "keep-nodes"}
-	rule := admissionv1.RuleWithOperations{
-		Operations: []admissionv1.OperationType{admissionv1.Delete},
-		Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"nodes"}},
-	}
-	policy := &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: meta, Spec: admissionv1.ValidatingAdmissionPolicySpec{
-		MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{{RuleWithOperations: rule}}},
-		Validations:      []admissionv1.Validation{{Expression: "false", Message: "Nodes are kept"}},
-	}}
-	binding := &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: meta, Spec: admissionv1.ValidatingAdmissionPolicyBindingSpec{
-		PolicyName: meta.Name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny},
-	}}
-	harness.Create(ctx, c.Workload, policy, binding)
+	binding := c.GuardNodes(ctx, "keep-nodes", admissionv1.Delete, admissionv1.Validation{Expression: "false", Message: "Nodes are kept"})
 	harness.Require(c.Run.WaitFor(ctx, "the policy to take effect", func(ctx context.Context) (bool, string, error) {
 		err := c.Workload.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: firstHost}}, client.DryRunAll)
 		return apierrors.IsInvalid(err), "not yet", nil

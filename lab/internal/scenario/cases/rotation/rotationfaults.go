@@ -31,11 +31,13 @@ const momentPeriod = 50 * time.Millisecond
 // worstMoment waits for a moment of the rotation with a name, and returns the server that is to fail.
 type worstMoment struct {
 	name string
-	wait func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine
+	// prepare runs before the rotation, and may be nil.
+	prepare func(c *rotating, ctx context.Context)
+	wait    func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine
 }
 
 // whileStopped is the moment at which a host replaces its certificates.
-var whileStopped = worstMoment{"while RKE2 is stopped", func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
+var whileStopped = worstMoment{name: "while RKE2 is stopped", wait: func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
 	round := c.firstEvent(ctx, func(e timeline.Event) bool { return e.Rotation == rotation })
 	stop := c.firstEvent(ctx, func(e timeline.Event) bool { return e.At.After(round.At) && changes.Stops(e) })
 	return c.server(ctx, func(name string) bool { return name == stop.Machine })
@@ -44,7 +46,7 @@ var whileStopped = worstMoment{"while RKE2 is stopped", func(c *rotating, ctx co
 // afterCall is the moment at which the datastore has new data, and no server has read them. The server is one that
 // Drover has not called, if there is one.
 func afterCall(round int) worstMoment {
-	return worstMoment{fmt.Sprintf("after the call of round %d", round), func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
+	return worstMoment{name: fmt.Sprintf("after the call of round %d", round), wait: func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
 		is := func(e timeline.Event) bool { return e.Rotation == rotation && e.Round == round }
 		called := c.firstEvent(ctx, func(e timeline.Event) bool { return is(e) && e.Machine != "" }).Machine
 		c.firstEvent(ctx, func(e timeline.Event) bool {
@@ -54,18 +56,35 @@ func afterCall(round int) worstMoment {
 	}}
 }
 
-// whileReencrypting is the moment at which the called server writes all Secrets again. If that work is too short to be
-// seen, the moment is its end.
-var whileReencrypting = worstMoment{"while Secrets are encrypted again", func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
-	call := c.firstEvent(ctx, func(e timeline.Event) bool { return e.Rotation == rotation && e.Round == 3 && e.Machine != "" })
+// whileReencrypting is the moment at which the called server writes all Secrets again.
+var whileReencrypting = worstMoment{name: "while Secrets are encrypted again", prepare: (*rotating).addSecrets, wait: (*rotating).waitReencrypting}
+
+// manySecrets keep RKE2 busy for some seconds. With a few, the power loss can hit the moment of KeysUnsaved.
+const manySecrets = 1000
+
+func (c *rotating) addSecrets(ctx context.Context) {
+	for i := range manySecrets {
+		harness.Create(ctx, c.Workload, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: fmt.Sprint("many-", i)}})
+	}
+}
+
+func (c *rotating) waitReencrypting(ctx context.Context, rotation string) *clusterv1.Machine {
+	call := c.waitForLastCall(ctx, rotation)
 	c.soon(ctx, func(ctx context.Context) bool {
 		nodes := &corev1.NodeList{}
 		return c.Workload.List(ctx, nodes) == nil && slices.ContainsFunc(nodes.Items, func(n corev1.Node) bool {
-			return strings.HasPrefix(n.Annotations["rke2.io/encryption-config-hash"], "reencrypt_")
+			return strings.HasPrefix(n.Annotations[keysAnnotation], "reencrypt_")
 		})
 	})
 	return c.server(ctx, func(name string) bool { return name == call.Machine })
-}}
+}
+
+// waitForLastCall waits until Drover has chosen the server for the call of the last round.
+func (c *rotating) waitForLastCall(ctx context.Context, rotation string) timeline.Event {
+	return c.firstEvent(ctx, func(e timeline.Event) bool {
+		return e.Rotation == rotation && e.Round == c.subject.Rounds && e.Machine != ""
+	})
+}
 
 // soon returns as soon as a look succeeds. The run ends if the cluster makes no progress before.
 func (c *rotating) soon(ctx context.Context, look func(context.Context) bool) {
@@ -164,6 +183,9 @@ func (c *rotating) createRotation(ctx context.Context, name string) {
 // rotateRoughly kills the manager after each write of a rotation. At the worst moment a host loses power, and must come
 // back without the manager. Then the RKE2Rotation is deleted, and later created again.
 func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
+	if moment.prepare != nil {
+		moment.prepare(c, ctx)
+	}
 	r, before, began := c.Run, c.look(ctx), time.Now()
 	r.Note("creating RKE2Rotation %s; the manager is killed after each write", roughRotation)
 	harness.Require(r.RestartManager(ctx, afterEachWrite))
@@ -204,10 +226,7 @@ func (c *rotating) bootAgain(ctx context.Context, m *clusterv1.Machine, unit, mo
 	c.Disturb(ctx, m, control.Boot)
 	c.Run.Log.Append(timeline.Event{Kind: timeline.FaultEnded, Machine: m.Name, Node: m.Status.NodeRef.Name})
 	err := harness.Attempt(func() {
-		c.WaitNone(ctx, unit+" on "+m.Name, func(ctx context.Context) []string {
-			harness.Must(c.Run.Script(ctx, m.Spec.InfrastructureRef.Name, "systemctl is-active "+unit))
-			return nil
-		})
+		c.waitOnHost(ctx, m, unit, "systemctl is-active "+unit)
 		c.Run.WaitEvent(ctx, "the kubelet of "+m.Name, timeline.Event{At: booted, Kind: timeline.LeaseRenewed, Node: m.Status.NodeRef.Name})
 	})
 	c.Run.Check(m.Name, "comes back after a power loss "+moment, err == nil, "after %s, error: %v", time.Since(booted).Round(time.Second), err)
