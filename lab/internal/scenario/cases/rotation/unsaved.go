@@ -38,8 +38,7 @@ func playKeysUnsaved(ctx context.Context, r *harness.Run) {
 	r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: server.Name, Node: server.Status.NodeRef.Name})
 	c.Disturb(ctx, server, control.Boot)
 	c.waitOnHost(ctx, server, "the symptom of the manual", "journalctl -u rke2-server | grep 'encryption-config.json.* newer than datastore'")
-	asked := c.WaitForOperator(ctx, "")
-	r.Note("Drover asks for an operator: %s; %s", asked.Message, harness.Text(asked.Blockers))
+	c.WaitForOperator(ctx, "operate/rotation-stuck.md")
 
 	r.Note("moving the key files away, and restarting RKE2")
 	harness.Must(r.Script(ctx, server.Spec.InfrastructureRef.Name,
