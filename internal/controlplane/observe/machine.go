@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -56,12 +57,11 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 		InfrastructureGone:  goneFact(infra, hasInfra, o.Now()),
 	}
 	if node := membership.NodeOf(m, w.nodes); node != nil {
-		out.NodeName = node.Name
-		out.NodeRefMissing = !m.Status.NodeRef.IsDefined() && (m.Spec.ProviderID == "" || m.Spec.ProviderID != node.Spec.ProviderID)
+		setNode(&out, m, node)
 	} else {
 		out.NodeName = m.Status.NodeRef.Name
+		out.NodeAbsent = w.problem == "" && out.NodeName == ""
 	}
-	out.NodeAbsent = w.problem == "" && out.NodeName == ""
 	out.Paused = annotations.HasPaused(m)
 	out.Restored = restore.IsRestored(s, m)
 	_, out.DeletionPriority = m.Annotations[clusterv1.DeleteMachineAnnotation]
@@ -84,6 +84,12 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 	}
 	nodeFacts(s, w, &out)
 	return out
+}
+
+func setNode(out *model.Machine, m *clusterv1.Machine, node *corev1.Node) {
+	out.NodeName = node.Name
+	out.NodeAbsent = false
+	out.NodeRefMissing = !m.Status.NodeRef.IsDefined() && (m.Spec.ProviderID == "" || m.Spec.ProviderID != node.Spec.ProviderID)
 }
 
 // isIrreversible reports whether a server could not return to its release from the later release of the spec.

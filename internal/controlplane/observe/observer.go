@@ -113,6 +113,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.ControlPlane.Initialized = observed.ControlPlane.Initialized || w.hasServer()
 	observed.ControlPlane.NetworkOptional = networkOptional(s, w)
 	observed.Etcd = o.etcd(ctx, s, w)
+	findNewNodes(ctx, s, w, &observed)
 	findInherited(s, w, &observed)
 	observed.PreviousNodes = o.previousNodes(ctx, s, w)
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
@@ -172,8 +173,8 @@ type workloadView struct {
 	outage *model.EndpointOutage
 	// problem is the reason why the Nodes are unknown.
 	problem string
-	// nodes are the Nodes of servers and of Machines. A Node that is not in the map
-	// does not exist.
+	// nodes are the Nodes of servers and of Machines. A Node that a Machine's status names,
+	// and that is not in the map, does not exist.
 	nodes map[string]*corev1.Node
 	// pods are the static pods by node name and component.
 	pods        map[string]map[string]*corev1.Pod

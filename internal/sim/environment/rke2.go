@@ -81,8 +81,9 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 			return add(out, MemberPromoted, n)
 		}
 	case Voter:
-		// A Node counts as soon as it can be matched to a Machine.
-		if s.Provisioned && w.canRegister(s) {
+		// A Node counts as soon as it can be matched to a Machine: by the provider ID, or in a deletion by the member's name.
+		isMatched := s.Provisioned || s.Machine == Deleting
+		if isMatched && w.canRegister(s) {
 			return add(out, NodeRegisters, n)
 		}
 	}

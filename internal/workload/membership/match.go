@@ -45,6 +45,15 @@ func Suffix(machine string) string {
 // namesMachine reports whether the name of a member belongs to the Machine.
 func namesMachine(member, machine string) bool { return strings.HasSuffix(member, "-"+Suffix(machine)) }
 
+// NodeInName returns the name of the Node with which the name of a member begins, empty for a name of another form.
+func NodeInName(member string) string {
+	end := len(member) - len("-0a1b2c3d")
+	if end < 0 || member[end] != '-' {
+		return ""
+	}
+	return member[:end]
+}
+
 // Match returns the server of each member ID, as an index into servers. An
 // unmatched member has no entry. answered contains the Node through which each
 // member responded. The criteria are, in this order:
@@ -64,9 +73,7 @@ func Match(members []etcd.Member, servers []Server, answered map[uint64]string) 
 		func(m etcd.Member, s Server) bool { return s.Machine != "" && namesMachine(m.Name, s.Machine) },
 		func(m etcd.Member, s Server) bool { return s.Node != "" && s.Node == answered[m.ID] },
 		func(m etcd.Member, s Server) bool { return m.Name != "" && m.Name == s.MemberName },
-		func(m etcd.Member, s Server) bool {
-			return s.Node != "" && strings.HasPrefix(m.Name, s.Node+"-") && len(m.Name) == len(s.Node)+len("-0a1b2c3d")
-		},
+		func(m etcd.Member, s Server) bool { return s.Node != "" && s.Node == NodeInName(m.Name) },
 		func(m etcd.Member, s Server) bool {
 			node, responded := answered[m.ID]
 			hasOnlyAddress := m.Name == "" || (responded && node == "")

@@ -72,6 +72,14 @@ func slowDeployment(replicas, seconds int) *appsv1.Deployment {
 	})
 }
 
+// PlacePod puts a pod that stops quickly on a Node, which need not have the labels of a server yet.
+func (c *Cluster) PlacePod(ctx context.Context, node string) {
+	template := slowDeployment(1, trapSlack+1).Spec.Template
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "on-" + node, Namespace: Namespace, Labels: template.Labels}, Spec: template.Spec}
+	pod.Spec.NodeName, pod.Spec.NodeSelector = node, nil
+	Create(ctx, c.Workload, pod)
+}
+
 // SlowBudget lets one slow pod be away at a time.
 func SlowBudget() *policyv1.PodDisruptionBudget {
 	return &policyv1.PodDisruptionBudget{

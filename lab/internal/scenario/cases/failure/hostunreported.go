@@ -37,18 +37,13 @@ func playHostUnreported(ctx context.Context, r *harness.Run) {
 		c.Hurt[victim.Name] = harness.DeadHost
 	}
 	registered := strangerOf(ctx, c, first.Name)
-	waitForNode(ctx, r, registered.Name)
+	r.WaitEvent(ctx, "the Node of "+registered.Name, timeline.Event{Kind: timeline.NodeReady, Node: registered.Name})
+	c.PlacePod(ctx, registered.Name)
 	c.DeleteMachine(ctx, registered)
 	c.WaitServersGone(ctx, registered.Name)
 	c.End(ctx, harness.VersionOld)
 	checkMemberFirst(r, victim.Name)
 	checkMemberFirst(r, registered.Name)
-}
-
-func waitForNode(ctx context.Context, r *harness.Run, name string) {
-	harness.Require(r.WaitFor(ctx, "the Node of "+name, func(context.Context) (bool, string, error) {
-		return hadNode(r, name), "no Node", nil
-	}))
 }
 
 // hadNode reports whether a Node was ever seen. The registration of a new voter races with the deletion of its Machine.

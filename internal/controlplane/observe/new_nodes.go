@@ -1,0 +1,56 @@
+package observe
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/membership"
+)
+
+// findNewNodes gives each leaving voter the Node that it has just registered. RKE2 labels and annotates a Node some
+// seconds after the registration. Until then only the name of the member leads to the Node, and pods can already start there.
+func findNewNodes(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
+		member, listed := observed.MemberOf(m.Name)
+		name := membership.NodeInName(member.Name)
+		mayHaveRegistered := listed && member.Voter() && name != ""
+		if !m.Deleting || m.NodeName != "" || !mayHaveRegistered {
+			continue
+		}
+		node, err := w.session.Workload.Node(ctx, name)
+		if err != nil {
+			// With a known list, the planner would remove the member of this server as one that needs no drain.
+			observed.Etcd = model.Etcd{Members: model.Unknown[[]model.Member](err.Error(), w.at)}
+			m.NodeAbsent = false
+			return
+		}
+		if node == nil || belongsToAnother(s, node, m.Name, member.Name) {
+			continue
+		}
+		w.nodes[name] = node
+		setNode(m, s.Machines[m.Name], node)
+		nodeFacts(s, w, m)
+	}
+}
+
+// belongsToAnother reports whether another Machine or member has, or had, the Node. Hosts can have the same name.
+func belongsToAnother(s *scope.Scope, node *corev1.Node, machine, member string) bool {
+	for key, own := range map[string]string{
+		clusterv1.MachineAnnotation:                  machine,
+		controlplanev1.LeavingMachineAnnotation:      machine,
+		controlplanev1.EtcdNodeNameAnnotation:        member,
+		controlplanev1.EtcdRemovedNodeNameAnnotation: member,
+	} {
+		if value := node.Annotations[key]; value != "" && value != own {
+			return true
+		}
+	}
+	return slices.Contains(s.NodeNames(), node.Name)
+}

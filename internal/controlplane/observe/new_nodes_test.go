@@ -1,0 +1,96 @@
+package observe_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	. "github.com/onsi/gomega"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/workload/membership"
+	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/clustertest"
+)
+
+// withDeletedVoter returns one server, and a voter m1 whose Machine was deleted before its host was reported.
+func withDeletedVoter(t *testing.T) *clustertest.World {
+	t.Helper()
+	g, w := NewWithT(t), clustertest.New(t, 1)
+	w.AddServer(0)
+	m := w.AddServer(1)
+	m.Status = clusterv1.MachineStatus{Conditions: []metav1.Condition{{
+		Type: clusterv1.MachineDeletingCondition, Status: metav1.ConditionTrue, Reason: string(model.PhaseWaitingForPreTerm), LastTransitionTime: metav1.Now(),
+	}}}
+	g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
+	g.Expect(w.Management.Delete(t.Context(), m)).To(Succeed())
+	g.Expect(w.Workload.Delete(t.Context(), builder.Node("n1"))).To(Succeed())
+
+	learner := w.Etcd.AddLearner("n1-" + membership.Suffix("m1"))
+	etcd := pb.NewClusterClient(w.Etcd.Conn(w.Etcd.Members[0]))
+	status := pb.NewMaintenanceClient(w.Etcd.Conn(learner))
+	g.Eventually(func() error {
+		own, err := status.Status(t.Context(), &pb.StatusRequest{})
+		if err == nil {
+			_, err = etcd.MemberPromote(t.Context(), &pb.MemberPromoteRequest{ID: own.GetHeader().GetMemberId()})
+		}
+		return err
+	}, "1m", "100ms").Should(Succeed())
+	return w
+}
+
+func TestNodeIsFoundBeforeRKE2MarksIt(t *testing.T) {
+	w := withDeletedVoter(t)
+	decide := func(t *testing.T) model.Decision {
+		t.Helper()
+		observed := look(t, w, observer(w, &network{}))
+		observed.ControlPlane.Replicas = 1
+		return plan.Decide(observed)
+	}
+	drains := HaveField("Action", model.SetNodeRef{Machine: "m1", Node: "n1"})
+	removes := HaveField("Rule", plan.RemoveMemberSafely)
+	NewWithT(t).Expect(decide(t)).To(removes, "no Node has registered")
+
+	for name, c := range map[string]struct {
+		labels, annotations map[string]string
+		want                OmegaMatcher
+	}{
+		"the kubelet has registered":       {want: drains},
+		"RKE2 has set only the labels":     {labels: clustertest.Node("n1").Labels, want: drains},
+		"RKE2 has set only the annotation": {annotations: map[string]string{memberName: "n1-" + membership.Suffix("m1")}, want: drains},
+		"a worker has the same name":       {annotations: map[string]string{clusterv1.MachineAnnotation: "worker"}, want: removes},
+		"a removed server had the name":    {annotations: map[string]string{leftBy: "gone"}, want: removes},
+		"a removed member had the name":    {annotations: map[string]string{removedMember: "n1-0a1b2c3d"}, want: removes},
+		"another member has the name":      {annotations: map[string]string{memberName: "n1-0a1b2c3d"}, want: removes},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, node := NewWithT(t), builder.Node("n1")
+			node.Labels, node.Annotations = c.labels, c.annotations
+			w.Create(w.Workload, node)
+			decision := decide(t)
+			g.Expect(w.Workload.Delete(t.Context(), node)).To(Succeed())
+			g.Expect(decision).To(c.want)
+		})
+	}
+
+	t.Run("the Node can't be read", func(t *testing.T) {
+		w.Workload = interceptor.NewClient(w.Workload, interceptor.Funcs{
+			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+				if key.Name == "n1" {
+					return errors.New("the connection was closed")
+				}
+				return c.Get(ctx, key, obj, opts...)
+			},
+		})
+		NewWithT(t).Expect(decide(t)).To(And(
+			HaveField("Action", BeNil()),
+			HaveField("Waits", ContainElement(HaveField("Message", ContainSubstring("failed to read Node n1")))),
+		))
+	})
+}
