@@ -29,9 +29,6 @@ var drainBeforeMemberRemoval = Rule{
 		if v.stage != beforeDrain && v.stage != draining {
 			return pass()
 		}
-		if m.NodeRefMissing {
-			return do(model.SetNodeRef{Machine: m.Name, Node: m.NodeName})
-		}
 		if len(v.staying) == 0 && m.Phase == model.PhaseWaitingForPreTerm {
 			return v.replace(m, quorum.Verdict{Why: "Cluster API drains no Node while all control-plane Machines are being deleted"})
 		}

@@ -65,6 +65,7 @@ func rules() []Rule { //nolint:funlen // a table
 		replaceUnhealthyServer,
 		waitForOverdueRestart,
 		waitForHostDeletion,
+		recordNodeBeforeDrain,
 		replacementBeforeDrain,
 		keepQuorumWithoutEtcdAccess,
 		waitForEndpoint,

@@ -92,7 +92,10 @@ func (v *view) anotherLeavesUnhealthy(than *model.Machine) bool {
 func (v *view) mayVote(m *model.Machine, member model.Member) bool {
 	_, failed := v.HasFailed(m)
 	_, unread := v.UnreadMember(m)
-	unreachable := unread || (!member.Answers.Known && !m.NodeReady())
+	// A server whose kubelet reports never counts as failed, so the wait for its member needs another end.
+	staysUnhealthy := kubeletReports(m) && m.UnhealthyFor >= model.FailureAfter
+	mayRestart := !m.NodeReady() && !staysUnhealthy
+	unreachable := unread || (!member.Answers.Known && mayRestart)
 	mayComeBack := member.Voter() && unreachable && !failed
 	return m.NodeName != "" && (member.HealthyVoter() || mayComeBack)
 }

@@ -173,6 +173,7 @@ var stepRunbooks = map[string]string{
 
 	plan.DeleteSurplusServer:                model.RunbookActionFails,
 	plan.KeepDeletionHooks:                  model.RunbookActionFails,
+	plan.RecordNodeBeforeDrain:              model.RunbookActionFails,
 	plan.OneServerLeavesAtATime:             model.RunbookSeveralDeleted,
 	plan.ResumeUndoneDeletion:               model.RunbookUnreachable,
 	plan.WaitForEndpoint:                    model.RunbookEndpointDown,

@@ -13,15 +13,16 @@ import (
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
-// findNewNodes gives each leaving voter the Node that it has just registered. RKE2 labels and annotates a Node some
-// seconds after the registration. Until then only the name of the member leads to the Node, and pods can already start there.
+// findNewNodes gives each leaving voter the Node that it has just registered. RKE2 labels and annotates a Node
+// later, and only if its API server is ready. Until then only the name of the member leads to the Node.
 func findNewNodes(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) {
 	for i := range observed.Machines {
 		m := &observed.Machines[i]
 		member, listed := observed.MemberOf(m.Name)
 		name := membership.NodeInName(member.Name)
 		mayHaveRegistered := listed && member.Voter() && name != ""
-		if !m.Deleting || m.NodeName != "" || !mayHaveRegistered {
+		canBeDrained := m.Deleting && !m.Phase.PastHooks()
+		if !canBeDrained || m.NodeName != "" || !mayHaveRegistered {
 			continue
 		}
 		node, err := w.session.Workload.Node(ctx, name)
@@ -44,6 +45,7 @@ func findNewNodes(ctx context.Context, s *scope.Scope, w workloadView, observed 
 func belongsToAnother(s *scope.Scope, node *corev1.Node, machine, member string) bool {
 	for key, own := range map[string]string{
 		clusterv1.MachineAnnotation:                  machine,
+		clusterv1.OwnerKindAnnotation:                "RKE2ControlPlane",
 		controlplanev1.LeavingMachineAnnotation:      machine,
 		controlplanev1.EtcdNodeNameAnnotation:        member,
 		controlplanev1.EtcdRemovedNodeNameAnnotation: member,

@@ -7,6 +7,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -49,9 +50,7 @@ func TestNodeIsFoundBeforeRKE2MarksIt(t *testing.T) {
 	w := withDeletedVoter(t)
 	decide := func(t *testing.T) model.Decision {
 		t.Helper()
-		observed := look(t, w, observer(w, &network{}))
-		observed.ControlPlane.Replicas = 1
-		return plan.Decide(observed)
+		return plan.Decide(look(t, w, observer(w, &network{})))
 	}
 	drains := HaveField("Action", model.SetNodeRef{Machine: "m1", Node: "n1"})
 	removes := HaveField("Rule", plan.RemoveMemberSafely)
@@ -65,6 +64,7 @@ func TestNodeIsFoundBeforeRKE2MarksIt(t *testing.T) {
 		"RKE2 has set only the labels":     {labels: clustertest.Node("n1").Labels, want: drains},
 		"RKE2 has set only the annotation": {annotations: map[string]string{memberName: "n1-" + membership.Suffix("m1")}, want: drains},
 		"a worker has the same name":       {annotations: map[string]string{clusterv1.MachineAnnotation: "worker"}, want: removes},
+		"a MachinePool has the Node":       {annotations: map[string]string{clusterv1.OwnerKindAnnotation: "MachinePool"}, want: removes},
 		"a removed server had the name":    {annotations: map[string]string{leftBy: "gone"}, want: removes},
 		"a removed member had the name":    {annotations: map[string]string{removedMember: "n1-0a1b2c3d"}, want: removes},
 		"another member has the name":      {annotations: map[string]string{memberName: "n1-0a1b2c3d"}, want: removes},
@@ -72,6 +72,7 @@ func TestNodeIsFoundBeforeRKE2MarksIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g, node := NewWithT(t), builder.Node("n1")
 			node.Labels, node.Annotations = c.labels, c.annotations
+			node.Status.Conditions[0].Status = corev1.ConditionFalse // the network plugin has not started
 			w.Create(w.Workload, node)
 			decision := decide(t)
 			g.Expect(w.Workload.Delete(t.Context(), node)).To(Succeed())
@@ -93,4 +94,14 @@ func TestNodeIsFoundBeforeRKE2MarksIt(t *testing.T) {
 			HaveField("Waits", ContainElement(HaveField("Message", ContainSubstring("failed to read Node n1")))),
 		))
 	})
+}
+
+// No drain is possible any more, and the end of the host would cost the quorum.
+func TestNewNodeDoesNotKeepTheMemberOfAReleasedServer(t *testing.T) {
+	w := withDeletedVoter(t)
+	w.Create(w.Workload, builder.Node("n1"))
+	s := w.Scope()
+	s.Machines["m1"].Annotations = nil
+	s.Machines["m1"].Status.Conditions[0].Reason = string(model.PhaseDeletingInfra)
+	NewWithT(t).Expect(plan.Decide(observeScope(t, w, s)).Action).To(And(BeAssignableToTypeOf(model.RemoveMember{}), HaveField("Machine", "m1")))
 }

@@ -133,6 +133,7 @@ var rulesLeftOut = []mutation{
 var unnoticed = map[string]string{
 	plan.RequireQuorumForReboot:   "keep_quorum_during_restart also waits, and this rule names the cause before the window",
 	plan.RequireEtcdAccess:        "keep_quorum_without_etcd_access already keeps the last server",
+	plan.RecordNodeBeforeDrain:    "in a World, the Machine controller finds every Node",
 	plan.ResumeUndoneDeletion:     "a World has one management cluster",
 	plan.KeepVirtualIPDuringDrain: "no drain deletes kube-vip in a World",
 	plan.EtcdUpgradePath:          "a World has no releases",
