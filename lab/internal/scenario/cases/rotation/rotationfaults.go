@@ -48,7 +48,7 @@ var whileStopped = worstMoment{name: "while RKE2 is stopped", wait: func(c *rota
 func afterCall(round int) worstMoment {
 	return worstMoment{name: fmt.Sprintf("after the call of round %d", round), wait: func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
 		is := func(e timeline.Event) bool { return e.Rotation == rotation && e.Round == round }
-		called := c.firstEvent(ctx, func(e timeline.Event) bool { return is(e) && e.Machine != "" }).Machine
+		called := c.waitForCall(ctx, rotation, round).Machine
 		c.firstEvent(ctx, func(e timeline.Event) bool {
 			return is(e) && (e.Detail == timeline.CallAnswered || e.Rotates(timeline.RotationRestart))
 		})
@@ -69,7 +69,7 @@ func (c *rotating) addSecrets(ctx context.Context) {
 }
 
 func (c *rotating) waitReencrypting(ctx context.Context, rotation string) *clusterv1.Machine {
-	call := c.waitForLastCall(ctx, rotation)
+	call := c.waitForCall(ctx, rotation, c.subject.Rounds)
 	c.soon(ctx, func(ctx context.Context) bool {
 		nodes := &corev1.NodeList{}
 		return c.Workload.List(ctx, nodes) == nil && slices.ContainsFunc(nodes.Items, func(n corev1.Node) bool {
@@ -79,10 +79,10 @@ func (c *rotating) waitReencrypting(ctx context.Context, rotation string) *clust
 	return c.server(ctx, func(name string) bool { return name == call.Machine })
 }
 
-// waitForLastCall waits until Drover has chosen the server for the call of the last round.
-func (c *rotating) waitForLastCall(ctx context.Context, rotation string) timeline.Event {
+// waitForCall waits until Drover has chosen the server for the call of a round.
+func (c *rotating) waitForCall(ctx context.Context, rotation string, round int) timeline.Event {
 	return c.firstEvent(ctx, func(e timeline.Event) bool {
-		return e.Rotation == rotation && e.Round == c.subject.Rounds && e.Machine != ""
+		return e.Rotation == rotation && e.Round == round && e.Machine != ""
 	})
 }
 

@@ -60,7 +60,7 @@ func (c *rotating) rotateUntilUnsaved(ctx context.Context, server *clusterv1.Mac
 		Expression: fmt.Sprintf("!object.metadata.annotations[%q].startsWith('reencrypt_finished')", keysAnnotation),
 	})
 	c.createRotation(ctx, plainRotation)
-	c.waitForLastCall(ctx, plainRotation)
+	c.waitForCall(ctx, plainRotation, c.subject.Rounds)
 	c.waitOnHost(ctx, server, "a key file with one key", fmt.Sprintf(`[ "$(grep -o '"secret":' %s | wc -l)" = 1 ]`, keyFile))
 	harness.Require(c.Workload.Delete(ctx, guard), "delete the policy")
 }
