@@ -11,6 +11,7 @@ const (
 	StepEnded     = "Ended"
 	NoChange      = "none"
 	StateReverted = "Reverted"
+	StateCanceled = "Canceled"
 )
 
 // Begins reports whether the event is the beginning of a step of a change in place.
