@@ -214,6 +214,14 @@ func (c *Cluster) WaitNone(ctx context.Context, what string, faults func(context
 	}))
 }
 
+// WaitOnHost waits until a script succeeds on a host, which may still be booting.
+func (c *Cluster) WaitOnHost(ctx context.Context, m *clusterv1.Machine, what, script string) {
+	c.WaitNone(ctx, what+" on "+m.Name, func(ctx context.Context) []string {
+		c.OnServer(ctx, m, script)
+		return nil
+	})
+}
+
 // AwaitWait waits until the status of the current spec has a wait of a rule.
 func (c *Cluster) AwaitWait(ctx context.Context, rule string) (found controlplanev1.Wait) {
 	c.WaitNone(ctx, "the rule "+rule+" of "+c.Spec.Name, func(ctx context.Context) []string {

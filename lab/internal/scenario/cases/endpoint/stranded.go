@@ -62,10 +62,7 @@ func playWorkerStranded(ctx context.Context, r *harness.Run) {
 
 	r.Note("the host of %s boots again", worker.Name)
 	c.Disturb(ctx, &worker, control.Boot)
-	c.WaitNone(ctx, "the host to start RKE2", func(ctx context.Context) []string {
-		c.OnServer(ctx, &worker, "systemctl is-active rke2-agent | grep ^activ")
-		return nil
-	})
+	c.WaitOnHost(ctx, &worker, "the start of RKE2", "systemctl is-active rke2-agent | grep ^activ")
 	url := "https://" + harness.InternalIP(&harness.Must(c.Servers(ctx))[0]) + ":9345"
 	awaitWarning(ctx, c, "server: "+url)
 	page := harness.Must(os.ReadFile(filepath.Join(harness.Must(beside.Dir()), registrationPage)))

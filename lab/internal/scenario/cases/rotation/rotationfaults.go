@@ -226,7 +226,7 @@ func (c *rotating) bootAgain(ctx context.Context, m *clusterv1.Machine, unit, mo
 	c.Disturb(ctx, m, control.Boot)
 	c.Run.Log.Append(timeline.Event{Kind: timeline.FaultEnded, Machine: m.Name, Node: m.Status.NodeRef.Name})
 	err := harness.Attempt(func() {
-		c.waitOnHost(ctx, m, unit, "systemctl is-active "+unit)
+		c.WaitOnHost(ctx, m, unit, "systemctl is-active "+unit)
 		c.Run.WaitEvent(ctx, "the kubelet of "+m.Name, timeline.Event{At: booted, Kind: timeline.LeaseRenewed, Node: m.Status.NodeRef.Name})
 	})
 	c.Run.Check(m.Name, "comes back after a power loss "+moment, err == nil, "after %s, error: %v", time.Since(booted).Round(time.Second), err)

@@ -37,13 +37,13 @@ func playKeysUnsaved(ctx context.Context, r *harness.Run) {
 	c.Disturb(ctx, server, control.Kill)
 	r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: server.Name, Node: server.Status.NodeRef.Name})
 	c.Disturb(ctx, server, control.Boot)
-	c.waitOnHost(ctx, server, "the symptom of the manual", "journalctl -u rke2-server | grep 'encryption-config.json.* newer than datastore'")
+	c.WaitOnHost(ctx, server, "the symptom of the manual", "journalctl -u rke2-server | grep 'encryption-config.json.* newer than datastore'")
 	c.WaitForOperator(ctx, "operate/rotation-stuck.md")
 
 	r.Note("moving the key files away, and restarting RKE2")
 	harness.Must(r.Script(ctx, server.Spec.InfrastructureRef.Name,
 		fmt.Sprintf("mv %s %s /var/lib/rancher/ && systemctl restart --no-block rke2-server", keyFile, stageFile)))
-	c.waitOnHost(ctx, server, "RKE2", "systemctl is-active rke2-server")
+	c.WaitOnHost(ctx, server, "RKE2", "systemctl is-active rke2-server")
 	r.Log.Append(timeline.Event{Kind: timeline.FaultEnded, Machine: server.Name, Node: server.Status.NodeRef.Name})
 
 	c.waitRotated(ctx, plainRotation)
@@ -61,14 +61,6 @@ func (c *rotating) rotateUntilUnsaved(ctx context.Context, server *clusterv1.Mac
 	})
 	c.createRotation(ctx, plainRotation)
 	c.waitForCall(ctx, plainRotation, c.subject.Rounds)
-	c.waitOnHost(ctx, server, "a key file with one key", fmt.Sprintf(`[ "$(grep -o '"secret":' %s | wc -l)" = 1 ]`, keyFile))
+	c.WaitOnHost(ctx, server, "a key file with one key", fmt.Sprintf(`[ "$(grep -o '"secret":' %s | wc -l)" = 1 ]`, keyFile))
 	harness.Require(c.Workload.Delete(ctx, guard), "delete the policy")
-}
-
-// waitOnHost waits until a script succeeds.
-func (c *rotating) waitOnHost(ctx context.Context, m *clusterv1.Machine, what, script string) {
-	c.WaitNone(ctx, what+" on "+m.Name, func(ctx context.Context) []string {
-		harness.Must(c.Run.Script(ctx, m.Spec.InfrastructureRef.Name, script))
-		return nil
-	})
 }

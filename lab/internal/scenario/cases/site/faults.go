@@ -31,8 +31,8 @@ func onHost(ctx context.Context, c *changes.InPlace, m *clusterv1.Machine, scrip
 	return harness.Must(c.Run.Script(ctx, m.Spec.InfrastructureRef.Name, script))
 }
 
-// waitOnHost waits until a command succeeds. The loop runs on the host, so that the power can fail at once.
-func waitOnHost(ctx context.Context, c *changes.InPlace, m *clusterv1.Machine, command string) {
+// loopOnHost waits until a command succeeds. The loop runs on the host, so that the power can fail at once.
+func loopOnHost(ctx context.Context, c *changes.InPlace, m *clusterv1.Machine, command string) {
 	ctx, cancel := context.WithTimeout(ctx, 2*harness.Patience)
 	defer cancel()
 	onHost(ctx, c, m, "until "+command+" >/dev/null 2>&1; do sleep 0.05; done")

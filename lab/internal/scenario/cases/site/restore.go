@@ -63,7 +63,7 @@ func playRestoreLocal(ctx context.Context, r *harness.Run) {
 
 	harness.Require(restores.WriteMarker(ctx, c.Cluster, "after"))
 	order := c.confirm(ctx, "power")
-	waitOnHost(ctx, c.InPlace, c.server, "ls -d "+keptData)
+	loopOnHost(ctx, c.InPlace, c.server, "ls -d "+keptData)
 	powerOff(ctx, c.InPlace, c.server)
 	powerOn(ctx, c.InPlace, c.server)
 	c.complete(ctx, order)

@@ -54,12 +54,12 @@ func playMinorRollsBack(ctx context.Context, r *harness.Run) {
 
 	c.fail(ctx, "without a manager", func() {
 		harness.Require(r.Lab.StopProvider(ctx), "stop the manager")
-		waitOnHost(ctx, c.InPlace, c.server, "grep -q Reverted /var/lib/rancher/drover/*/*/switch.result")
+		loopOnHost(ctx, c.InPlace, c.server, "grep -q Reverted /var/lib/rancher/drover/*/*/switch.result")
 		harness.Require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the manager")
 	})
 	c.CheckWorkerPods(ctx, pods)
 	c.fail(ctx, "with a power loss", func() {
-		waitOnHost(ctx, c.InPlace, c.server, "test $(ls -d "+keptData+" | wc -l) = 2")
+		loopOnHost(ctx, c.InPlace, c.server, "test $(ls -d "+keptData+" | wc -l) = 2")
 		powerOff(ctx, c.InPlace, c.server)
 		powerOn(ctx, c.InPlace, c.server)
 	})
