@@ -50,7 +50,7 @@ func newCommand() *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&o.brought, "brought", "", "directory with the binaries that the repository does not build; make passes BROUGHT")
 	f.BoolVar(&o.list, "list", false, "print the outcome of each check, and run none")
-	f.BoolVar(&o.verify, "verify", false, "run no check, and fail unless this product has passed each")
+	f.BoolVar(&o.verify, "verify", false, "run no check, and fail unless each has passed, or is flaky for a known cause")
 	f.BoolVar(&o.again, "again", false, "also run the checks that have passed")
 	f.IntVar(&o.atOnce, "at-once", capacity.Labs(), "number of small labs that run at the same time")
 	f.DurationVar(&o.limit, "for", 0, "begin only checks that are likely to end within this time, such as 2h")

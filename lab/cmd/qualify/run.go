@@ -26,7 +26,7 @@ func (o *options) run(ctx context.Context, patterns []string, out io.Writer) err
 	if err != nil {
 		return err
 	}
-	if !o.list && !o.verify {
+	if !o.onlyReads() {
 		return o.qualify(ctx, all, chosen, out)
 	}
 	result, err := o.load(ctx, buildProduct, all, out)
@@ -71,10 +71,28 @@ func (o *options) load(ctx context.Context, command string, all []qualify.Check,
 	}
 	if len(stored.Records) > 0 && stored.Product != product {
 		_, _ = fmt.Fprintf(out, "%s is void for this product, which differs in: %s.\n", o.resultFile(), product.Differences(stored.Product))
+		if err := o.keepCopy(stored, out); err != nil {
+			return nil, err
+		}
 	}
 	commit, err := qualify.Commit(ctx)
 	return stored.For(product, commit, all), err
 }
+
+// keepCopy saves a result that a run will replace. A stray file among the manifests must not cost hours of outcomes.
+func (o *options) keepCopy(void *qualify.Result, out io.Writer) error {
+	if o.onlyReads() {
+		return nil
+	}
+	file := filepath.Join(workDir, time.Now().UTC().Format("void.0102-150405.json"))
+	if err := void.Write(file); err != nil {
+		return err
+	}
+	_, _ = fmt.Fprintf(out, "If the change is a mistake, press Ctrl-C, undo it, and copy %s to %s.\n", file, o.resultFile())
+	return nil
+}
+
+func (o *options) onlyReads() bool { return o.list || o.verify }
 
 func (o *options) qualify(ctx context.Context, all, chosen []qualify.Check, out io.Writer) error {
 	run := qualify.Run{Room: o.atOnce, Again: o.again, Out: out}
@@ -100,7 +118,7 @@ func (o *options) qualify(ctx context.Context, all, chosen []qualify.Check, out 
 	if err := run.Do(ctx, chosen); err != nil {
 		return err
 	}
-	return o.conclude(run.Result.Of(chosen), out)
+	return o.conclude(run.Summary(chosen), out)
 }
 
 // conclude prints a result, and returns an error if the command must fail for it.
@@ -120,6 +138,8 @@ func (o *options) conclude(result *qualify.Result, out io.Writer) error {
 		return errors.New("checks remain; `make qualify` runs them")
 	case o.verify && len(result.Having(qualify.NotRun)) > 0:
 		return errors.New("checks have not run; bring what they need, and run `make qualify`")
+	case o.verify && slices.ContainsFunc(result.Having(qualify.Flaky), func(r *qualify.Record) bool { return r.Cause == "" }):
+		return fmt.Errorf("a flaky check has no cause; find it, and write it into %s", o.resultFile())
 	}
 	return nil
 }

@@ -2,7 +2,12 @@ package main
 
 import (
 	"io"
+	"os"
+	"regexp"
+	"strings"
 	"testing"
+
+	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/lab/internal/qualify"
 )
@@ -13,7 +18,8 @@ func TestWhenTheCommandFails(t *testing.T) {
 		runs, verifies bool
 	}{
 		"passed":  {qualify.Record{Attempts: []qualify.Attempt{{Passed: true}}}, true, true},
-		"flaky":   {qualify.Record{Attempts: []qualify.Attempt{{}, {Passed: true}}}, true, true},
+		"flaky":   {qualify.Record{Attempts: []qualify.Attempt{{}, {Passed: true}}, Cause: "A race."}, true, true},
+		"unclear": {qualify.Record{Attempts: []qualify.Attempt{{}, {Passed: true}}}, true, false},
 		"failed":  {qualify.Record{Attempts: []qualify.Attempt{{}}}, false, false},
 		"pending": {qualify.Record{}, false, false},
 		"lacking": {qualify.Record{Lacks: []string{"root"}}, true, false},
@@ -25,4 +31,20 @@ func TestWhenTheCommandFails(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestAVoidResultIsKept(t *testing.T) {
+	g := NewWithT(t)
+	binary, err := os.Executable()
+	g.Expect(err).NotTo(HaveOccurred())
+	t.Setenv("BINARY", binary)
+	t.Chdir(t.TempDir())
+	g.Expect(os.MkdirAll(workDir, 0o755)).To(Succeed())
+	o, out := options{search: "1-1"}, &strings.Builder{}
+	earlier := &qualify.Result{Records: []*qualify.Record{{Name: "soak/1", Attempts: []qualify.Attempt{{Passed: true}}}}}
+	g.Expect(earlier.Write(o.resultFile())).To(Succeed())
+
+	const buildAnother = `git init -q; ln -s "$BINARY" bin/drover; ln -s "$BINARY" bin/kubectl-drover`
+	g.Expect(o.load(t.Context(), buildAnother, nil, out)).To(HaveField("Records", BeEmpty()))
+	g.Expect(qualify.Read(regexp.MustCompile(workDir + `/void\S+`).FindString(out.String()))).To(Equal(earlier))
 }

@@ -44,8 +44,9 @@ func Select(checks []Check, patterns []string) ([]Check, error) {
 			return nil, fmt.Errorf("failed to read %q: %w", pattern, err)
 		}
 		matching := slices.DeleteFunc(slices.Clone(checks), func(c Check) bool {
-			matches, _ := path.Match(pattern, c.Name)
-			return !matches && pattern != groupOf(c.Name)
+			matchesName, _ := path.Match(pattern, c.Name)
+			matchesGroup, _ := path.Match(pattern, groupOf(c.Name))
+			return !matchesName && !matchesGroup
 		})
 		if len(matching) == 0 {
 			return nil, fmt.Errorf("no check matches %q; --list shows their names", pattern)

@@ -11,6 +11,7 @@ func TestSelectAndShard(t *testing.T) {
 	a, ab, one := Check{Name: "scenario/a"}, Check{Name: "scenario/ab"}, Check{Name: "soak/1"}
 	all := []Check{a, ab, one}
 	g.Expect(Select(all, nil)).To(Equal(all))
+	g.Expect(Select(all, []string{"*"})).To(Equal(all))
 	g.Expect(Select(all, []string{"scenario/a"})).To(HaveExactElements(a))
 	g.Expect(Select(all, []string{"soak", "*/ab", "scenario"})).To(HaveExactElements(one, ab, a))
 	for _, bad := range []string{"", "a", "scenarios", "["} {

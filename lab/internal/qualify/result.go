@@ -54,6 +54,10 @@ type Attempt struct {
 	With []string `json:"with,omitempty"`
 }
 
+func (a Attempt) equals(b Attempt) bool {
+	return a.Passed == b.Passed && a.Date == b.Date && slices.Equal(a.With, b.With)
+}
+
 // Outcome returns what the attempts show.
 func (r *Record) Outcome() Outcome {
 	switch {
@@ -78,6 +82,19 @@ func (r *Record) last() Attempt {
 func (r *Record) isDone(c Check) bool {
 	isNew := func(origin string) bool { return !slices.Contains(r.last().With, origin) }
 	return r.last().Passed && !slices.ContainsFunc(c.With, isNew)
+}
+
+// merge takes the cause from another copy of the record, and adds the attempts that only the copy has.
+func (r *Record) merge(other *Record) {
+	r.Cause = other.Cause
+	unmatched := slices.Clone(r.Attempts)
+	for _, a := range other.Attempts {
+		if i := slices.IndexFunc(unmatched, a.equals); i >= 0 {
+			unmatched = slices.Delete(unmatched, i, i+1)
+		} else {
+			r.Attempts = append(r.Attempts, a)
+		}
+	}
 }
 
 // For returns what remains of a result for a product and a list of checks. Attempts remain only if neither the product
@@ -132,8 +149,8 @@ func Read(file string) (*Result, error) {
 		// The next write would lose a mistyped key.
 		err = yaml.UnmarshalStrict(data, &r)
 	}
-	if err == nil && slices.Contains(r.Records, nil) {
-		err = errors.New("a check is null")
+	if err == nil {
+		err = r.validate()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("failed to read %s: %w", file, err)
@@ -141,15 +158,28 @@ func Read(file string) (*Result, error) {
 	return &r, nil
 }
 
-// Write stores the result. Causes that were written into the file meanwhile stay.
+func (r *Result) validate() error {
+	for _, record := range r.Records {
+		if record == nil {
+			return errors.New("a check is null")
+		}
+		if r.Record(record.Name) != record {
+			return fmt.Errorf("%s has two entries; put the attempts of both into one", record.Name)
+		}
+	}
+	return nil
+}
+
+// Write stores the result. Attempts and causes that have reached the file meanwhile stay.
 func (r *Result) Write(file string) error {
 	stored, err := Read(file)
 	if err != nil {
 		return err
 	}
 	for _, record := range r.Records {
-		if edited := stored.Record(record.Name); edited != nil && len(record.Attempts) > 0 {
-			record.Cause = edited.Cause
+		edited := stored.Record(record.Name)
+		if stored.Product == r.Product && edited != nil && edited.Command == record.Command {
+			record.merge(edited)
 		}
 	}
 	var data bytes.Buffer

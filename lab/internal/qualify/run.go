@@ -11,11 +11,15 @@ import (
 	"time"
 )
 
-// reportPeriod is the longest time without a line of progress.
-const reportPeriod = 5 * time.Minute
+const (
+	// reportPeriod is the longest time without a line of progress.
+	reportPeriod = 5 * time.Minute
+	// savePeriod is the time between two tries to store an outcome.
+	savePeriod = time.Second
+)
 
 // ErrInterrupted means that a run was ended from outside.
-var ErrInterrupted = errors.New("the run was interrupted; the same command continues it")
+var ErrInterrupted = errors.New("the run was interrupted; the same command continues it, but --again starts from the beginning")
 
 // Run runs checks, and adds their attempts to a result.
 type Run struct {
@@ -37,6 +41,8 @@ type Run struct {
 	queue   []Check
 	running map[string]started
 	ended   int
+	// attempted has the names of the checks that have failed in this run, or passed whole.
+	attempted []string
 }
 
 type started struct {
@@ -72,12 +78,37 @@ func (r *Run) Do(ctx context.Context, checks []Check) error {
 				return err
 			}
 			r.record(e)
-			if err := r.Save(); err != nil {
+			if err := r.waitUntilSaved(ctx, e.check); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// waitUntilSaved keeps an outcome until a developer has mended the file, or made room on the disk.
+func (r *Run) waitUntilSaved(ctx context.Context, c Check) error {
+	var reported time.Time
+	for err := r.Save(); err != nil; err = r.Save() {
+		if time.Since(reported) > reportPeriod {
+			reported = time.Now()
+			r.report("waits", fmt.Sprintf("until the outcome of %s can be stored: %v", c.Name, err))
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("failed to store the outcome of %s: %w", c.Name, err)
+		case <-time.After(savePeriod):
+		}
+	}
+	return nil
+}
+
+// Summary returns the result of some checks after Do. With Again, only a pass of this run counts.
+func (r *Run) Summary(checks []Check) *Result {
+	if !r.Again {
+		return r.Result.Of(checks)
+	}
+	return r.Result.part(checks, func(_ *Record, c Check) bool { return slices.Contains(r.attempted, c.Name) })
 }
 
 // due returns the checks to run. Those that have had their turn come last, so that short runs also reach every check.
@@ -130,6 +161,7 @@ func (r *Run) record(e ending) {
 		r.report(string(NotRun), e.check.Name+": "+strings.Join(e.skipped, "; "))
 		return
 	}
+	r.attempted = append(r.attempted, e.check.Name)
 	text := fmt.Sprintf("%s (%s)", e.check.Name, e.took.Round(time.Second))
 	if e.passed {
 		record.Seconds = int(e.took.Seconds()) + 1

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
 )
 
 const stored = "result.json"
@@ -172,9 +173,49 @@ func TestACauseStaysWithItsProduct(t *testing.T) {
 
 func TestADamagedResultIsNotReplaced(t *testing.T) {
 	g := inEmptyDir(t)
-	for _, text := range []string{`{"checks": [`, `{"checks": [null]}`, `{"checks": [{"reason": "x"}]}`} {
+	for _, text := range []string{`{"checks": [`, `{"checks": [null]}`, `{"checks": [{"reason": "x"}]}`, `{"checks": [{"name": "a"}, {"name": "a"}]}`} {
 		g.Expect(os.WriteFile(stored, []byte(text), 0o600)).To(Succeed())
 		g.Expect(new(Result).Write(stored)).To(MatchError(ContainSubstring("failed to read " + stored)))
 		g.Expect(os.ReadFile(stored)).To(BeEquivalentTo(text))
 	}
+}
+
+func TestAnOutcomeWaitsForAMendedFile(t *testing.T) {
+	g := inEmptyDir(t)
+	checks := []Check{check("a", "[ -e whole ] || { cp "+stored+" whole; echo '[' >"+stored+"; false; }")}
+	ended, run, out := make(chan error, 1), newRun(t, product, checks), gbytes.NewBuffer()
+	run.Out = out
+	go func() { ended <- errors.Join(run.Do(t.Context(), checks), out.Close()) }()
+	g.Eventually(out).WithTimeout(3 * time.Minute).Should(gbytes.Say("waits +until the outcome of test/a can be stored: failed to read"))
+	g.Expect(os.Link("whole", "mended")).To(Succeed())
+	g.Expect(os.Rename("mended", stored)).To(Succeed())
+	g.Expect(<-ended).To(Succeed())
+	g.Expect(outcomes(t)).To(HaveExactElements(Flaky))
+}
+
+func TestAttemptsOfAnotherWorkstationStay(t *testing.T) {
+	g := inEmptyDir(t)
+	checks := []Check{check("a", "! mkdir once"), check("b", "true")}
+	here, there := newRun(t, product, checks), newRun(t, product, checks)
+	g.Expect(there.Do(t.Context(), checks[:1])).To(Succeed())
+	g.Expect(here.Do(t.Context(), checks[1:])).To(Succeed())
+	g.Expect(outcomes(t)).To(HaveExactElements(Flaky, Passed))
+	g.Expect(read(t).Record("test/a").Attempts).To(HaveLen(2))
+}
+
+func TestAPassThatIsDueAgainDoesNotCount(t *testing.T) {
+	g := inEmptyDir(t)
+	checks := []Check{check("runs", "true"), check("lacks", "true"), check("skips", `mkdir once || echo TestA >"$SKIPPED"`), check("long", "true")}
+	play(t, product, checks...)
+	checks[1].Lacks = []string{"root"}
+	run := newRun(t, product, checks)
+	run.Again, run.Until, run.Result.Record("test/long").Seconds = true, time.Now().Add(time.Hour), 7200
+	g.Expect(run.Do(t.Context(), checks)).To(Succeed())
+	g.Expect(run.Summary(checks).Records).To(HaveExactElements(
+		HaveField("Outcome()", Passed), HaveField("Why()", "Needs root."),
+		HaveField("Why()", "Passed only in part: TestA."), HaveField("IsPending()", true)))
+	g.Expect(outcomes(t)).To(HaveEach(Passed), "the stored passes stay")
+
+	checks[0].With = []string{"rke2: 2"}
+	g.Expect(read(t).Of(checks).Having(NotRun)).To(HaveExactElements(HaveField("Name", "test/runs")))
 }

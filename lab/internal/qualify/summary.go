@@ -9,11 +9,18 @@ import (
 	"text/tabwriter"
 )
 
-// Of returns the part of a result that is about some checks.
-func (r *Result) Of(checks []Check) *Result {
+// Of returns the part of a result that is about some checks. A pass with other files of the user does not count.
+func (r *Result) Of(checks []Check) *Result { return r.part(checks, (*Record).isDone) }
+
+// part returns the records of some checks. A check whose pass does not count has not run.
+func (r *Result) part(checks []Check, counts func(*Record, Check) bool) *Result {
 	part := &Result{Product: r.Product, Commit: r.Commit}
 	for _, c := range checks {
-		part.Records = append(part.Records, r.Record(c.Name))
+		record := r.Record(c.Name)
+		if record.last().Passed && !counts(record, c) {
+			record = &Record{Name: c.Name, Lacks: c.Lacks, Skipped: record.Skipped}
+		}
+		part.Records = append(part.Records, record)
 	}
 	return part
 }
