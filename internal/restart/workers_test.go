@@ -176,6 +176,26 @@ func TestWithdrawnRebootEndsTheDrain(t *testing.T) {
 	}
 }
 
+func TestMarkOfALostRebootGoesAfterTheRotation(t *testing.T) {
+	w := newSite(t)
+	w.requestReboot()
+	w.pod("shop")
+	w.g.Expect(w.begin("w0", true)).To(Succeed())
+	w.report("Succeeded")
+	w.g.Expect(w.passes().Step).To(Equal(model.StepDrain))
+	w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Rollout.RebootAfter = metav1.Time{} })
+	m := w.worker("w0")
+	delete(m.Annotations, controlplanev1.ChangeAnnotation)
+	m.Annotations[controlplanev1.RotationAnnotation] = "token"
+	w.g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
+	w.passes()
+	w.g.Expect(restart.SkipsRemediation(w.worker("w0"))).To(BeTrue())
+
+	delete(m.Annotations, controlplanev1.RotationAnnotation)
+	w.g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
+	w.expectEnded()
+}
+
 func TestWorkerThatDoesNotReturnStopsTheOthers(t *testing.T) {
 	w := newSite(t)
 	w.requestReboot()

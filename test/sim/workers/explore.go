@@ -71,6 +71,7 @@ func (x *expansion) expect(i Invariant, holds bool) {
 
 func (x *expansion) add(w world, l label) {
 	w.normalize()
+	w.noteWrites()
 	x.moves = append(x.moves, move{w, l})
 }
 
@@ -115,8 +116,8 @@ func (o Options) start() world {
 	return w
 }
 
-// maxStates keeps an exploration below about 2 GiB.
-const maxStates = 2_500_000
+// maxStates keeps an exploration below about 3 GiB.
+const maxStates = 4_000_000
 
 // Explore visits every reachable state. Explore fails if there are too many.
 func Explore(rules worker.Rules, o Options) (Result, error) {

@@ -91,11 +91,18 @@ func (x *expansion) judge(a actor, d worker.Decision) {
 		x.expect(NoDeletionWithoutCause, allowed && o.isOutdated())
 		x.expect(PauseIsRespected, !o.paused)
 	case worker.Complete:
-		x.expect(NoMarkLeft, !a.node.cordoned && m.skip != updateSkip && m.record == none)
+		x.expect(NoMarkLeft, !a.node.cordoned && !o.hasNeedlessSkip() && m.record == none)
 	case worker.Wait:
 		x.judgeWait(a, d)
 	default:
 	}
+}
+
+// hasNeedlessSkip reports whether an update that is not at work keeps MachineHealthChecks away. The mark of a lost
+// reboot protects a rotation that has claimed the worker. Explore checks that the mark goes afterwards.
+func (o *objects) hasNeedlessSkip() bool {
+	protectsRotation := o.reboots && o.machine.claimed
+	return o.machine.skip == updateSkip && !protectsRotation
 }
 
 func (o *objects) isOutdated() bool { return o.desired == o.machine.spec && o.recorded != o.desired }
@@ -123,7 +130,6 @@ func (x *expansion) judgeWait(a actor, d worker.Decision) {
 	case now.step() == model.StepSwitch:
 		x.expect(RemediationResumes, a.seen.reboots || m.skip != updateSkip || (now != failed && !a.late))
 	case d.Blocker != worker.Progress:
-		protectsRotation := a.seen.reboots && m.claimed // a mark without a record stays until the rotation is done
-		x.expect(NoMarkLeft, !a.node.cordoned && (m.skip != updateSkip || protectsRotation))
+		x.expect(NoMarkLeft, !a.node.cordoned && !a.seen.hasNeedlessSkip())
 	}
 }

@@ -13,6 +13,8 @@ type pass struct {
 	seen objects
 	// late is true if all timeouts of the attempt have passed.
 	late, stale, followed bool
+	// isBehind is true if the Machine has a newer resourceVersion than that of the read, even with the same content.
+	isBehind bool
 	// next is the index of the next write of the procedure, and 0 between two steps.
 	procedure, next uint8
 }

@@ -53,11 +53,20 @@ func (a actor) patch(change func(*machine)) bool {
 	if a.seen.machine == before {
 		return true
 	}
-	if a.machine != before {
+	if a.isBehind {
 		return false
 	}
 	a.machine = a.seen.machine
 	return true
+}
+
+// noteWrites marks the passes whose optimistic lock will fail.
+func (w *world) noteWrites() {
+	for c := range w.passes {
+		if p := &w.passes[c]; p.active && p.seen.machine != w.machine {
+			p.isBehind = true
+		}
+	}
 }
 
 func (m *machine) replaceSkip(from, to skip) {
@@ -168,6 +177,7 @@ func (a actor) follow(result stage, note write) bool {
 
 func followUpdate(a actor) bool {
 	a.seen.machine = a.machine
+	a.isBehind = false
 	if !a.machine.exists {
 		return false
 	}
@@ -199,6 +209,7 @@ func followRotation(a actor) bool {
 func readAgain(a actor) bool {
 	restart := a.seen.restart
 	a.seen = a.view()
+	a.isBehind = false
 	a.seen.restart = restart
 	return true
 }
