@@ -30,6 +30,7 @@ func playManagerUpgraded(ctx context.Context, r *harness.Run) {
 		c.Touch(ctx, "applied-again")
 		r.CheckNothingReplaced(ctx, "by the upgrade of Drover", before, bystander)
 	}
-	s := harness.Spec{Name: "upgraded", Servers: 3, MaxSurge: 1, Users: harness.TemplateUsers}
+	// The servers of the first build join through the load balancer.
+	s := harness.Spec{Name: "upgraded", Servers: 3, MaxSurge: 1, Users: harness.TemplateUsers, APICheck: true}
 	soak.Scripted(s, 0, "upgrade expect=created upgrade-manager", inOrder, afterwards, replaced(s.Servers))(ctx, r)
 }
