@@ -10,9 +10,9 @@ func (x *expansion) controllers() {
 	now := &x.from
 	m := now.machine
 	movable := m.exists && !m.updating && !m.deleting && !m.paused
-	isOutdated := m.spec != now.desired || now.recorded != m.spec
+	needsUpdate := m.spec != now.desired || now.recorded != m.spec
 	hasLostReboot := now.reboots && m.skip == updateSkip && !m.claimed // see restart.FollowWorkers
-	x.event(movable && (isOutdated || hasLostReboot), "the Machine is marked for an update", func(w *world) {
+	x.event(movable && (needsUpdate || hasLostReboot), "the Machine is marked for an update", func(w *world) {
 		w.machine.spec = w.desired
 		w.machine.updating = true
 	})
