@@ -138,8 +138,8 @@ func (o *options) conclude(result *qualify.Result, out io.Writer) error {
 		return errors.New("checks remain; `make qualify` runs them")
 	case o.verify && len(result.Having(qualify.NotRun)) > 0:
 		return errors.New("checks have not run; bring what they need, and run `make qualify`")
-	case o.verify && slices.ContainsFunc(result.Having(qualify.Flaky), func(r *qualify.Record) bool { return r.Cause == "" }):
-		return fmt.Errorf("a flaky check has no cause; find it, and write it into %s", o.resultFile())
+	case o.verify && slices.ContainsFunc(result.Having(qualify.Flaky), (*qualify.Record).LacksCause):
+		return fmt.Errorf("a failure has no cause; find the cause, and write it into the failed attempt in %s", o.resultFile())
 	}
 	return nil
 }

@@ -18,7 +18,8 @@ func TestWhenTheCommandFails(t *testing.T) {
 		runs, verifies bool
 	}{
 		"passed":  {qualify.Record{Attempts: []qualify.Attempt{{Passed: true}}}, true, true},
-		"flaky":   {qualify.Record{Attempts: []qualify.Attempt{{}, {Passed: true}}, Cause: "A race."}, true, true},
+		"flaky":   {qualify.Record{Attempts: []qualify.Attempt{{Cause: "A race."}, {Passed: true}}}, true, true},
+		"again":   {qualify.Record{Attempts: []qualify.Attempt{{Cause: "A race."}, {}, {Passed: true}}}, true, false},
 		"unclear": {qualify.Record{Attempts: []qualify.Attempt{{}, {Passed: true}}}, true, false},
 		"failed":  {qualify.Record{Attempts: []qualify.Attempt{{}}}, false, false},
 		"pending": {qualify.Record{}, false, false},

@@ -35,7 +35,7 @@ func TestThePageSaysWhatHasNotPassed(t *testing.T) {
 	g.Expect(r.page()).NotTo(ContainSubstring("###"))
 
 	r.Records = append(r.Records,
-		&Record{Name: "soak/2", Attempts: []Attempt{failure, pass}, Cause: "A <race>."}, &Record{Name: "soak/3", Attempts: []Attempt{failure}},
+		&Record{Name: "soak/2", Attempts: []Attempt{{Date: failure.Date, Cause: "A <race>."}, pass}}, &Record{Name: "soak/3", Attempts: []Attempt{failure}},
 		&Record{Name: "soak/4", Lacks: []string{"root"}}, &Record{Name: "soak/5"}, &Record{Name: "soak/6"})
 	for _, part := range []string{
 		"in 7 checks: 2 passed, 1 flaky, 1 failed, 3 not run.", "judge | 1 | 1 | 1 | 3 |",

@@ -42,20 +42,22 @@ type Record struct {
 	// Skipped are the tests that the last run has left out. Such a run is no attempt, unless it fails.
 	Skipped  []string  `json:"skipped,omitempty"`
 	Attempts []Attempt `json:"attempts,omitempty"`
-	// Cause explains a failure. A developer writes it into the file.
-	Cause string `json:"cause,omitempty"`
 }
 
 // Attempt is one run of a check that has failed, or passed whole.
 type Attempt struct {
 	Passed bool `json:"passed"`
 	// Date is the day in UTC, such as 2027-01-31.
-	Date string   `json:"date"`
+	Date string `json:"date"`
+	// Time tells the attempts of one day apart. It does not order them, because each workstation has its own clock.
+	Time string   `json:"time,omitempty"`
 	With []string `json:"with,omitempty"`
+	// Cause explains a failure. A developer writes it into the file.
+	Cause string `json:"cause,omitempty"`
 }
 
 func (a Attempt) equals(b Attempt) bool {
-	return a.Passed == b.Passed && a.Date == b.Date && slices.Equal(a.With, b.With)
+	return a.Passed == b.Passed && a.Date == b.Date && a.Time == b.Time && slices.Equal(a.With, b.With)
 }
 
 // Outcome returns what the attempts show.
@@ -84,17 +86,15 @@ func (r *Record) isDone(c Check) bool {
 	return r.last().Passed && !slices.ContainsFunc(c.With, isNew)
 }
 
-// merge takes the cause from another copy of the record, and adds the attempts that only the copy has.
-func (r *Record) merge(other *Record) {
-	r.Cause = other.Cause
-	unmatched := slices.Clone(r.Attempts)
-	for _, a := range other.Attempts {
-		if i := slices.IndexFunc(unmatched, a.equals); i >= 0 {
-			unmatched = slices.Delete(unmatched, i, i+1)
-		} else {
-			r.Attempts = append(r.Attempts, a)
+// merge takes the stored attempts with their causes, and puts those that are not stored yet after them.
+func (r *Record) merge(stored *Record) {
+	unsaved := slices.Clone(r.Attempts)
+	for _, a := range stored.Attempts {
+		if i := slices.IndexFunc(unsaved, a.equals); i >= 0 {
+			unsaved = slices.Delete(unsaved, i, i+1)
 		}
 	}
+	r.Attempts = slices.Concat(stored.Attempts, unsaved)
 }
 
 // For returns what remains of a result for a product and a list of checks. Attempts remain only if neither the product

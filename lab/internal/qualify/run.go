@@ -171,7 +171,9 @@ func (r *Run) record(e ending) {
 			r.queue = append(r.queue, e.check)
 		}
 	}
-	record.Attempts = append(record.Attempts, Attempt{Passed: e.passed, Date: time.Now().UTC().Format(time.DateOnly), With: e.check.With})
+	now := time.Now().UTC()
+	attempt := Attempt{Passed: e.passed, Date: now.Format(time.DateOnly), Time: now.Format(time.TimeOnly), With: e.check.With}
+	record.Attempts = append(record.Attempts, attempt)
 	r.report(string(record.Outcome()), text)
 }
 

@@ -161,12 +161,12 @@ func TestRoomAndTimeLeft(t *testing.T) {
 	g.Expect(run.timeLeft(now)).To(Equal((6+10)*time.Minute/2 + 10*time.Minute))
 }
 
-func TestACauseStaysWithItsProduct(t *testing.T) {
+func TestACauseStaysWithItsAttempt(t *testing.T) {
 	g := inEmptyDir(t)
 	fails := check("a", "false")
-	edits := check("b", `sed -i 's/^ *"name": "test.a",/& "cause": "A race.",/' `+stored)
+	edits := check("b", `sed -i 's/^ *"passed": false,/& "cause": "A race.",/' `+stored)
 	play(t, product, fails, edits)
-	g.Expect(read(t).Record("test/a").Why()).To(Equal("A race."))
+	g.Expect(read(t).Record("test/a").Why()).To(Equal("A race. The cause of another failure is not known."))
 	play(t, Product{Manager: "2"}, fails)
 	g.Expect(read(t).Record("test/a").Why()).To(Equal("The cause is not known."))
 }
@@ -201,6 +201,14 @@ func TestAttemptsOfAnotherWorkstationStay(t *testing.T) {
 	g.Expect(here.Do(t.Context(), checks[1:])).To(Succeed())
 	g.Expect(outcomes(t)).To(HaveExactElements(Flaky, Passed))
 	g.Expect(read(t).Record("test/a").Attempts).To(HaveLen(2))
+}
+
+func TestAPulledPassDoesNotHideANewFailure(t *testing.T) {
+	failure := Attempt{Time: "09:00:00"}
+	pulled := &Record{Attempts: []Attempt{{Time: "10:00:00", Cause: "A race."}, {Time: "11:00:00", Passed: true}}}
+	here := &Record{Attempts: []Attempt{failure}}
+	here.merge(pulled)
+	NewWithT(t).Expect(here.Attempts).To(HaveExactElements(pulled.Attempts[0], pulled.Attempts[1], failure))
 }
 
 func TestAPassThatIsDueAgainDoesNotCount(t *testing.T) {

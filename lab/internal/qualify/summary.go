@@ -1,7 +1,6 @@
 package qualify
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -50,13 +49,34 @@ func (r *Record) Why() string {
 	case r.Outcome() == Passed:
 		return ""
 	case r.Outcome() != NotRun:
-		return cmp.Or(r.Cause, "The cause is not known.")
+		return r.causes()
 	case len(r.Lacks) > 0:
 		return "Needs " + strings.Join(r.Lacks, ", ") + "."
 	case len(r.Skipped) > 0:
 		return "Passed only in part: " + strings.Join(r.Skipped, "; ") + "."
 	}
 	return "No run has come this far."
+}
+
+// LacksCause reports whether a failure has no cause. The cause of one failure does not explain the next.
+func (r *Record) LacksCause() bool {
+	return slices.ContainsFunc(r.Attempts, func(a Attempt) bool { return !a.Passed && a.Cause == "" })
+}
+
+func (r *Record) causes() string {
+	var causes []string
+	for _, a := range r.Attempts {
+		if !a.Passed && a.Cause != "" && !slices.Contains(causes, a.Cause) {
+			causes = append(causes, a.Cause)
+		}
+	}
+	if len(causes) == 0 {
+		return "The cause is not known."
+	}
+	if r.LacksCause() {
+		causes = append(causes, "The cause of another failure is not known.")
+	}
+	return strings.Join(causes, " ")
 }
 
 // Table prints one row for each record.
