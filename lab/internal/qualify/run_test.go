@@ -203,6 +203,15 @@ func TestAttemptsOfAnotherWorkstationStay(t *testing.T) {
 	g.Expect(read(t).Record("test/a").Attempts).To(HaveLen(2))
 }
 
+// Without its time, a new failure would merge with an earlier one of that day, and take its cause.
+func TestAnAttemptHasItsTime(t *testing.T) {
+	g := inEmptyDir(t)
+	began := time.Now().Truncate(time.Second)
+	play(t, product, check("a", "true"))
+	attempt := read(t).Record("test/a").last()
+	g.Expect(time.Parse(time.DateTime, attempt.Date+" "+attempt.Time)).To(And(BeTemporally(">=", began), BeTemporally("<=", time.Now())))
+}
+
 func TestAPulledPassDoesNotHideANewFailure(t *testing.T) {
 	failure := Attempt{Time: "09:00:00"}
 	pulled := &Record{Attempts: []Attempt{{Time: "10:00:00", Cause: "A race."}, {Time: "11:00:00", Passed: true}}}
