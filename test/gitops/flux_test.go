@@ -24,7 +24,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/plugin/operate"
+	"github.com/drover-project/drover/internal/plugin/rollout"
 	"github.com/drover-project/drover/internal/verdict"
 	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/installers"
@@ -145,6 +147,24 @@ func (f *fleet) kubectl(commands string) {
 	f.Expect(err).NotTo(HaveOccurred(), "%s", out)
 }
 
+// asPlugin returns the configuration of `kubectl drover`.
+func asPlugin() *rest.Config {
+	config := rest.CopyConfig(server.Config)
+	config.UserAgent = inspect.UserAgent
+	return config
+}
+
+func (f *fleet) holdWithKubectl() {
+	f.kubectl("kubectl annotate rke2controlplane demo " + controlplanev1.HoldRolloutAnnotation + "=test")
+}
+
+func (f *fleet) holdWithPlugin() {
+	writer, err := operate.NewClient(asPlugin())
+	f.Expect(err).NotTo(HaveOccurred())
+	holder := rollout.Holder{Client: writer, Console: operate.NewConsole(nil, io.Discard)}
+	f.Expect(holder.Hold(f.Context(), []client.ObjectKey{{Namespace: f.namespace, Name: "demo"}}, "")).To(Succeed())
+}
+
 // stops reports whether the rollout is held, the control plane is paused, and the Cluster is paused.
 func (f *fleet) stops() [3]bool {
 	cp, cluster := &controlplanev1.RKE2ControlPlane{}, &clusterv1.Cluster{}
@@ -164,17 +184,19 @@ func TestRecipeForAPauseAndAHold(t *testing.T) {
 	plain := strings.ReplaceAll(commands, keptByFlux, "")
 	for name, c := range map[string]struct {
 		patch, commands string
+		hold            func(*fleet)
 		kept            bool
 	}{
-		"by default":             {withoutMerge, plain, false},
-		"with the field manager": {withoutMerge, commands, true},
-		"with the annotation":    {withMerge, plain, true},
+		"by default":                            {withoutMerge, plain, (*fleet).holdWithKubectl, false},
+		"with the plugin and the field manager": {withoutMerge, commands, (*fleet).holdWithPlugin, true},
+		"with the annotation":                   {withMerge, plain, (*fleet).holdWithKubectl, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFleet(t, c.patch)
 			f.commit(previous)
 			f.flux.Ready(f.kustomization)
+			c.hold(f)
 			f.kubectl(c.commands)
 			f.Expect(f.stops()).To(HaveEach(true))
 			f.commit(next)
@@ -196,9 +218,7 @@ func TestRecipeKeepsTheConfirmationOfThePlugin(t *testing.T) {
 	f.add(`{apiVersion: controlplane.cluster.x-k8s.io/v1beta2, kind: RKE2Rotation, metadata: {name: demo}, spec: {clusterName: demo, what: Token}}`)
 	f.commit(previous)
 	f.flux.Ready(f.kustomization)
-	config := rest.CopyConfig(server.Config)
-	config.UserAgent = "kubectl-drover"
-	plugin, err := operate.New(config, client.ObjectKey{Namespace: f.namespace, Name: "demo"}, operate.NewConsole(nil, io.Discard))
+	plugin, err := operate.New(asPlugin(), client.ObjectKey{Namespace: f.namespace, Name: "demo"}, operate.NewConsole(nil, io.Discard))
 	f.Expect(err).NotTo(HaveOccurred())
 	f.Expect(plugin.Rotate(t.Context(), operate.RotateOptions{What: controlplanev1.RotateToken, AcceptOutage: true})).To(Succeed())
 	f.commit(previous)
