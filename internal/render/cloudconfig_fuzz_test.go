@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/base64"
 	"fmt"
+	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,14 +18,18 @@ import (
 // FuzzCloudConfig renders arbitrary files, commands and user data. The result is an error, or one valid YAML document
 // with the unchanged file, command and user keys.
 func FuzzCloudConfig(f *testing.F) {
+	const nodeExpression = "{{ ds.meta_data.name }}"
 	for _, seed := range [][6]string{
 		{"/etc/motd", "root:root", "0644", "  {{ x }}\r\n\x80", "users: [{name: a}]", "timezone: UTC"},
 		{"/a b%/ü", "1000", "0o7", "", "{}", "{{ v1.local_hostname }}"},
 		{"/x", "a:b", "4755", "\x00\t- a\n", "a: &x [b]\nc: *x\n", "{a: 'it''s'}"},
 		{"/\n", ":", "", "\ufeff\u2028#cloud-config", "runcmd: [false]\nwrite_files: []", "|\n  x\n"},
 		{"/…", "\xff", "1", "'\"", "\"\": 1", "0x1F"},
+		{"etc//rancher/rke2/../rke2/a", "", "", "staged", "", "1"},
+		{configPath, "", "", "token: own", "", "1"},
+		{"", "", "", "no path", "", "1"},
 	} {
-		for _, node := range []string{"", "{{ ds.meta_data.name }}"} {
+		for _, node := range []string{"", nodeExpression} {
 			f.Add(seed[0], seed[1], seed[2], []byte(seed[3]), seed[4], seed[5], "echo "+seed[3], node)
 		}
 	}
@@ -44,8 +50,12 @@ func FuzzCloudConfig(f *testing.F) {
 			return
 		}
 		text := string(out.Data)
-		if strings.HasPrefix(text, "## template: jinja\n") != isMarked((&instanceData{}).takeFromText(node)) {
+		ofNode := &instanceData{}
+		if strings.HasPrefix(text, "## template: jinja\n") != isMarked(ofNode.takeFromText(node)) {
 			t.Fatalf("the mark of a template: node name %q", node)
+		}
+		if slices.ContainsFunc(ofNode.expressions, func(e string) bool { return e != nodeExpression }) {
+			return // YAML only after Jinja2, which FuzzJinjaTemplates runs
 		}
 		if rest, ok := strings.CutPrefix(text, "## template: jinja\n"); ok {
 			text = string(afterJinja([]byte(rest)))
@@ -61,9 +71,7 @@ func FuzzCloudConfig(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, ok := kept[path]; !ok || !bytes.Equal(got, textFile(content)) {
-			t.Errorf("%q became %q", content, got)
-		}
+		checkFileArrives(t, kept, out.Warnings, path, content)
 		// TestCommands has the changes of line ends and byte order marks.
 		if !strings.ContainsAny(command, "\r\ufeff") && !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
 			t.Errorf("the command is not in the script:\n%s", kept[ScriptPath])
@@ -73,6 +81,31 @@ func FuzzCloudConfig(f *testing.F) {
 			t.Errorf("the user's key: %v, wanted %v (%v)", document["own"], own, err)
 		}
 	})
+}
+
+// checkFileArrives checks the user's only file in the data of a worker. cloud-init resolves a path from the root
+// directory, and the script moves staged files to their paths.
+func checkFileArrives(t *testing.T, written map[string][]byte, warnings []Finding, path string, content []byte) {
+	t.Helper()
+	target := filepath.Join("/", path)
+	switch {
+	case path == "":
+		return
+	case target == ScriptPath || target == configPath:
+		if !slices.ContainsFunc(warnings, func(f Finding) bool { return f.Field == "files[0]" }) {
+			t.Errorf("no warning says that Drover generates %s: %v", target, warnings)
+		}
+		return
+	}
+	got, isWritten := written[StagingDir+target]
+	if !isWritten {
+		got, isWritten = written[target]
+	}
+	if !isWritten {
+		t.Errorf("%q is not written", target)
+	} else if !bytes.Equal(got, textFile(content)) {
+		t.Errorf("%q became %q", content, got)
+	}
 }
 
 // writtenFiles does what cloud-init does with write_files.

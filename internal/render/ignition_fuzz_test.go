@@ -19,6 +19,8 @@ func FuzzIgnition(f *testing.F) {
 		{"/etc/rancher", "a:b:c", "4755", "\x00", "variant: flatcar\nversion: 1.0.0\nstorage: {links: [{path: /etc/rancher, target: /}]}"},
 		{"/../x", ":", "", "data:,", "- a"},
 		{"/x\n", "\xff:", "1", "'", "variant: fcos\nversion: 1.4.0\nsystemd: {units: [{name: rke2-install.service, enabled: false}]}"},
+		{"etc//motd/", "", "", "plain", ""},
+		{configPath, "", "", "a: b\n", ""},
 	} {
 		f.Add(seed[0], seed[1], seed[2], []byte(seed[3]), seed[4], "echo "+seed[3], uint8(len(seed[3])))
 	}
@@ -46,8 +48,8 @@ func FuzzIgnition(f *testing.F) {
 				kept[file.Path] = contentOf(t, &file.Contents)
 			}
 		}
-		if got := kept[path]; encoding == "" && !bytes.Equal(got, textFile(content)) {
-			t.Errorf("%q became %q", content, got)
+		if encoding == "" {
+			checkFileArrives(t, kept, out.Warnings, path, content)
 		}
 		// TestCommands has the changes of line ends and byte order marks.
 		if !strings.ContainsAny(command, "\r\ufeff") && !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
