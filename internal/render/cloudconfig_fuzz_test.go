@@ -49,14 +49,18 @@ func FuzzCloudConfig(f *testing.F) {
 		if err != nil {
 			return
 		}
-		text := string(out.Data)
 		ofNode := &instanceData{}
-		if strings.HasPrefix(text, "## template: jinja\n") != isMarked(ofNode.takeFromText(node)) {
+		if bytes.HasPrefix(out.Data, []byte("## template: jinja\n")) != isMarked(ofNode.takeFromText(node)) {
 			t.Fatalf("the mark of a template: node name %q", node)
 		}
 		if slices.ContainsFunc(ofNode.expressions, func(e string) bool { return e != nodeExpression }) {
-			return // YAML only after Jinja2, which FuzzJinjaTemplates runs
+			// Other expressions are YAML only after Jinja2, which FuzzJinjaTemplates runs.
+			in.Config.AgentConfig.NodeName = nodeExpression
+			if out, err = Bootstrap(in); err != nil {
+				return
+			}
 		}
+		text := string(out.Data)
 		if rest, ok := strings.CutPrefix(text, "## template: jinja\n"); ok {
 			text = string(afterJinja([]byte(rest)))
 		}
@@ -71,7 +75,7 @@ func FuzzCloudConfig(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		checkFileArrives(t, kept, out.Warnings, path, content)
+		checkFileArrives(t, afterScript(kept), out.Warnings, path, content)
 		// TestCommands has the changes of line ends and byte order marks.
 		if !strings.ContainsAny(command, "\r\ufeff") && !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
 			t.Errorf("the command is not in the script:\n%s", kept[ScriptPath])
@@ -83,29 +87,41 @@ func FuzzCloudConfig(f *testing.F) {
 	})
 }
 
-// checkFileArrives checks the user's only file in the data of a worker. cloud-init resolves a path from the root
-// directory, and the script moves staged files to their paths.
-func checkFileArrives(t *testing.T, written map[string][]byte, warnings []Finding, path string, content []byte) {
+// checkFileArrives checks the user's only file on the host of a worker, which resolves a path from the root directory.
+func checkFileArrives(t *testing.T, onHost map[string][]byte, warnings []Finding, path string, content []byte) {
 	t.Helper()
 	target := filepath.Join("/", path)
 	switch {
 	case path == "":
 		return
 	case target == ScriptPath || target == configPath:
-		if !slices.ContainsFunc(warnings, func(f Finding) bool { return f.Field == "files[0]" }) {
-			t.Errorf("no warning says that Drover generates %s: %v", target, warnings)
+		namesDropIns := func(f Finding) bool { return f.Field == "files[0]" && strings.Contains(f.Text, configPath+".d") }
+		if !slices.ContainsFunc(warnings, namesDropIns) {
+			t.Errorf("no warning says where to write instead of %s: %v", target, warnings)
 		}
 		return
 	}
-	got, isWritten := written[StagingDir+target]
-	if !isWritten {
-		got, isWritten = written[target]
-	}
-	if !isWritten {
+	if got, isWritten := onHost[target]; !isWritten {
 		t.Errorf("%q is not written", target)
 	} else if !bytes.Equal(got, textFile(content)) {
 		t.Errorf("%q became %q", content, got)
 	}
+}
+
+// afterScript does what the script does with staged files: it moves those that it lists with a fitting digest.
+func afterScript(written map[string][]byte) map[string][]byte {
+	lists := func(path, sum string) bool {
+		return bytes.Contains(written[ScriptPath], []byte(" "+quote(path)+" "+quote(sum)))
+	}
+	onHost := map[string][]byte{}
+	for path, content := range written {
+		target, isStaged := strings.CutPrefix(path, StagingDir)
+		if isStaged && (lists(target, digest(content)) || lists(target, anyContent)) {
+			path = target
+		}
+		onHost[path] = content
+	}
+	return onHost
 }
 
 // writtenFiles does what cloud-init does with write_files.
