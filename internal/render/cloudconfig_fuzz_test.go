@@ -54,7 +54,7 @@ func FuzzCloudConfig(f *testing.F) {
 			t.Fatalf("the mark of a template: node name %q", node)
 		}
 		if slices.ContainsFunc(ofNode.expressions, func(e string) bool { return e != nodeExpression }) {
-			// Other expressions are YAML only after Jinja2, which FuzzJinjaTemplates runs.
+			// Other expressions are YAML only after Jinja2, which TestNodeNameWithJinja runs.
 			in.Config.AgentConfig.NodeName = nodeExpression
 			if out, err = Bootstrap(in); err != nil {
 				return

@@ -30,21 +30,21 @@ for line in sys.stdin.buffer:
 // jinja renders a template with the real Jinja2.
 type jinja func(t *testing.T, template string) (text, failure string)
 
-func startJinja(f *testing.F) jinja {
-	cmd := exec.CommandContext(f.Context(), need.PythonModule(f, "jinja2", "python3-jinja2"), "-c", jinjaProgram)
-	cmd.Dir, cmd.Stderr = f.TempDir(), os.Stderr
+func startJinja(tb testing.TB) jinja {
+	cmd := exec.CommandContext(tb.Context(), need.PythonModule(tb, "jinja2", "python3-jinja2"), "-c", jinjaProgram)
+	cmd.Dir, cmd.Stderr = tb.TempDir(), os.Stderr
 	in, err := cmd.StdinPipe()
 	if err != nil {
-		f.Fatal(err)
+		tb.Fatal(err)
 	}
 	out, err := cmd.StdoutPipe()
 	if err != nil {
-		f.Fatal(err)
+		tb.Fatal(err)
 	}
 	if err := cmd.Start(); err != nil {
-		f.Fatal(err)
+		tb.Fatal(err)
 	}
-	f.Cleanup(func() { _ = cmd.Wait() })
+	tb.Cleanup(func() { _ = cmd.Wait() })
 	answers := json.NewDecoder(out)
 	return func(t *testing.T, template string) (string, string) {
 		var answer struct{ Text, Failure string }
@@ -75,6 +75,37 @@ func (j jinja) checkFile(t *testing.T, content, want string) {
 	files, err := writtenFiles(document)
 	if got := string(files["/a"]); err != nil || strings.TrimRight(got, "\n") != strings.TrimRight(want, "\n") {
 		t.Errorf("%q becomes %q, want %q: %v", content, got, want, err)
+	}
+}
+
+// TestNodeNameWithJinja checks that config.yaml has the name that Jinja2 makes of the node name alone.
+func TestNodeNameWithJinja(t *testing.T) {
+	render := startJinja(t)
+	for name, want := range map[string]string{
+		"{{ v1.region }}":                                    "north",
+		"{{ v1.region | upper }}":                            "NORTH",
+		"{{ v1.region | replace('th', '-1') }}":              "nor-1",
+		`a-{{ v1["region"] }}-{{ v1.zone or "b" }}`:          "a-north-b",
+		"{% if v1.zone %}a{% else %}{{ region }}{% endif %}": "north",
+	} {
+		in := worker()
+		in.Config.AgentConfig.NodeName = name
+		out, err := Bootstrap(in)
+		if err != nil {
+			t.Fatalf("%q: %v", name, err)
+		}
+		text, failure := render(t, string(out.Data))
+		var document, config map[string]any
+		if err := yaml.UnmarshalStrict([]byte(text), &document); err != nil || failure != "" {
+			t.Fatalf("%q breaks the cloud-config: %s %v", name, failure, err)
+		}
+		files, err := writtenFiles(document)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := yaml.UnmarshalStrict(afterScript(files)[configPath], &config); err != nil || config["node-name"] != want {
+			t.Errorf("%q becomes %v, want %q: %v", name, config["node-name"], want, err)
+		}
 	}
 }
 
