@@ -53,13 +53,13 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err != nil {
 		return fmt.Errorf("failed to set up the connections to workload clusters: %w", err)
 	}
+	kubeconfigs := &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
 	clusters = responding{clusters}
 	members := etcd.NewPool(time.Now)
 	if err := mgr.Add(members); err != nil {
 		return fmt.Errorf("failed to set up the connections to etcd: %w", err)
 	}
-	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(clusters), Members: members}
-	connector.Kubeconfigs = &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
+	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(clusters), Kubeconfigs: kubeconfigs, Members: members}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("rke2-control-plane-controller"), mgr.GetScheme())
 	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CloudRole: o.CloudRole, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	buckets.OpenDisk = disk.Opener{Live: mgr.GetAPIReader(), Cached: mgr.GetClient(), Connector: connector}.Open
@@ -187,7 +187,7 @@ func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) ([]re
 // Clusters of other control-plane providers get no connection.
 func (o Options) connections(secrets client.Reader) clustercache.Options {
 	return clustercache.Options{
-		SecretClient:     secrets,
+		SecretClient:     checkedKubeconfigs{secrets},
 		WatchFilterValue: o.WatchFilter,
 		ClusterFilter: func(cluster *clusterv1.Cluster) bool {
 			_, ok := scope.ControlPlaneOf(cluster)

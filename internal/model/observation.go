@@ -127,6 +127,9 @@ type Cluster struct {
 	Endpoint string `json:"endpoint,omitzero"`
 	// EndpointOutage is nil while the endpoint responds, and while no server leaves or restarts.
 	EndpointOutage *EndpointOutage `json:"endpointOutage,omitzero"`
+	// Refusal is why Drover does not accept the kubeconfig or a reply of the workload cluster, empty for none. Only the
+	// status and the verdict use the text: to the planner, such a cluster is unreachable.
+	Refusal string `json:"refusal,omitzero"`
 	// VirtualIP is nil unless kube-vip runs on a server that leaves or restarts.
 	VirtualIP *VirtualIP `json:"virtualIP,omitzero"`
 	// FailureDomains are those usable by control planes, sorted.

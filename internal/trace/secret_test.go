@@ -23,7 +23,7 @@ var texts = []string{
 	"CallAttempt.Machine", "CallAttempt.Message", "CallAttempt.State", "CallSupervisor.Call", "CallSupervisor.Machine",
 	"Change.Message", "Change.State", "Change.Step", "Change.Version",
 	"ClosedWindow.Opening",
-	"Cluster.CertificateProblem", "Cluster.Endpoint", "Cluster.FailureDomains", "Cluster.Name", "Cluster.PendingVersion", "Cluster.RegistrationAddress", "Cluster.TemplateName",
+	"Cluster.CertificateProblem", "Cluster.Endpoint", "Cluster.FailureDomains", "Cluster.Name", "Cluster.PendingVersion", "Cluster.Refusal", "Cluster.RegistrationAddress", "Cluster.TemplateName",
 	"CompleteRestore.Restore", "CompleteRotation.Rotation",
 	"ControlPlane.Datastore", "ControlPlane.ForeignMachines", "ControlPlane.HeldBy", "ControlPlane.InPlace", "ControlPlane.Name", "ControlPlane.Namespace", "ControlPlane.Problems", "ControlPlane.RolloutHeld", "ControlPlane.Slot", "ControlPlane.Version",
 	"CreateMachine.FailureDomain", "CreateMachine.Like", "CreateMachine.Purpose", "CreateMachine.Replaces",

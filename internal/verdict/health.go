@@ -39,8 +39,8 @@ func (j *judge) ofContact() []concern {
 		return nil
 	}
 	c := newConcern(model.CauseUnreachable, plan.RequireHealthyControlPlane, "the workload cluster is unreachable", model.RemedyReconnect)
-	if drift := j.drift(); drift != "" {
-		c.wait.Message += ": " + drift
+	if why := cmp.Or(j.s.Cluster.Refusal, j.drift()); why != "" {
+		c.wait.Message += ": " + why
 	}
 	if len(j.Decision.Waits) > 0 {
 		c.wait.Rule = j.Decision.Waits[0].Rule

@@ -37,14 +37,23 @@ func (k Kubeconfigs) GetRESTConfig(ctx context.Context, cluster client.ObjectKey
 	if err := k.Secrets.Get(ctx, key, secret); err != nil {
 		return nil, fmt.Errorf("failed to read Secret %s: %w", key, err)
 	}
-	config, err := configOf(secret.Data[secrets.ValueKey])
+	config, err := ConfigIn(secret)
 	if err != nil {
-		return nil, fmt.Errorf("kubeconfig in Secret %s: %w", key, err)
+		return nil, err
 	}
 	config.Timeout = TimeoutsOf(ctx).Call
 	config.UserAgent = k.UserAgent
 	if k.Adjust != nil {
 		k.Adjust(config)
+	}
+	return config, nil
+}
+
+// ConfigIn returns the kubeconfig in a Secret. The error is a Refusal.
+func ConfigIn(secret *corev1.Secret) (*rest.Config, error) {
+	config, err := configOf(secret.Data[secrets.ValueKey])
+	if err != nil {
+		return nil, Refuse("Drover refuses Secret %s: %v", secret.Name, err)
 	}
 	return config, nil
 }

@@ -118,6 +118,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.PreviousNodes = o.previousNodes(ctx, s, w)
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
 	observed.Cluster.EndpointOutage = w.outage
+	observed.Cluster.Refusal = w.refusal
 	observed.Cluster.VirtualIP = virtualIP(ctx, s, w, &observed)
 	findForgotten(&observed, w)
 	explainHosts(s, w, &observed)
@@ -173,6 +174,8 @@ type workloadView struct {
 	outage *model.EndpointOutage
 	// problem is the reason why the Nodes are unknown.
 	problem string
+	// refusal is the text of a workload.Refusal among the problems, empty for none.
+	refusal string
 	// nodes are the Nodes of servers and of Machines. A Node that a Machine's status names,
 	// and that is not in the map, does not exist.
 	nodes map[string]*corev1.Node
@@ -211,7 +214,12 @@ func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool
 func (o *Observer) read(ctx context.Context, s *scope.Scope, open func(context.Context, *scope.Scope) (*connect.Session, error)) workloadView {
 	session, err := open(ctx, s)
 	if err != nil {
-		return workloadView{at: o.Now(), problem: err.Error()}
+		if o.Connector.Kubeconfigs != nil { // the ClusterCache does not say why it has no connection
+			if _, why := o.Connector.Kubeconfigs.GetRESTConfig(ctx, s.ClusterKey()); workload.RefusalOf(why) != "" {
+				err = why
+			}
+		}
+		return workloadView{at: o.Now(), problem: err.Error(), refusal: workload.RefusalOf(err)}
 	}
 	began := o.Now() // the age of an observation counts from here
 	var nodes map[string]*corev1.Node

@@ -37,9 +37,13 @@ func (r reporter) certificates() metav1.Condition {
 // cluster can't be observed now. The second result is false if the workload
 // cluster can be observed.
 func (r reporter) unobserved(kind string) (metav1.Condition, bool) {
-	switch {
+	// Cluster API acts on the condition Available, which therefore stays as long as in any outage.
+	staysAvailable := kind == controlplanev1.AvailableCondition && r.keepsLastConditions()
+	switch refusal := r.Observation.Cluster.Refusal; {
 	case r.Observation.WorkloadObserved():
 		return metav1.Condition{}, false
+	case refusal != "" && !staysAvailable:
+		return unknown(kind, controlplanev1.ConnectionDownReason, refusal), true
 	case r.keepsLastConditions():
 		if last, ok := r.lastCondition(kind); ok {
 			return last, true
