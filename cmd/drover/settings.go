@@ -24,14 +24,14 @@ import (
 // settings are the command line flags. The names are those of the existing RKE2
 // provider, so that an existing Deployment only has to change its image.
 type settings struct {
+	rolloutSettings
+	storageSettings
 	flags         *pflag.FlagSet
 	timeouts      workload.Timeouts
 	provider      string
 	namespace     string
 	watchFilter   string
 	concurrency   int
-	rollouts      int
-	soak          time.Duration
 	syncPeriod    time.Duration
 	healthAddress string
 	profiler      string
@@ -49,8 +49,6 @@ type settings struct {
 	skipMigration []string
 	decisionTrace string
 	traceMaxSize  traceSize
-	scratchDir    string
-	cloudRole     []string
 	dataLimits    map[string]int
 	diagnostics   capiflags.ManagerOptions
 	logging       *logsv1.LoggingConfiguration
@@ -82,8 +80,6 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	f.StringVar(&s.watchFilter, "watch-filter", "",
 		fmt.Sprintf("Value of the label %s that the controllers watch. Also set the label in spec.machineTemplate.metadata.labels of each control plane (docs/performance.md#distribute-clusters-over-several-managers). If empty, all objects are watched.", clusterv1.WatchLabel))
 	f.IntVar(&s.concurrency, "concurrency", 10, "Number of objects that each controller reconciles simultaneously.")
-	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time. A stuck rollout keeps its rollout slot. 0 means no limit (docs/operate/concurrent-rollouts.md).")
-	f.DurationVar(&s.soak, "wave-soak-time", 0, "Time for which all control planes with a lower rollout-order must have been healthy before a control plane begins a change (e.g. 1h). 0 disables waves (docs/operate/waves.md).")
 	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Interval at which watched objects are reconciled, and each reachable control plane is observed completely (e.g. 15m). Without this flag, a healthy control plane gets a short check at the default interval, and is observed completely every 2 hours.")
 	f.StringVar(&s.healthAddress, "health-addr", ":9440", "Address of the health endpoints /healthz and /readyz.")
 	f.StringVar(&s.profiler, "profiler-address", "", "Address of the pprof profiler, without authentication (e.g. localhost:6060). If empty, only the diagnostics endpoint serves profiles.")
@@ -99,15 +95,14 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	f.DurationVar(&s.retryPeriod, "leader-elect-retry-period", 5*time.Second, "Interval between attempts to acquire or renew the lease.")
 
 	s.addWebhooksTo(f)
+	s.addReferencesTo(f)
+	s.addRolloutsTo(f)
+	s.addStorageTo(f)
 	f.StringSliceVar(&s.skipMigration, "skip-crd-migration-phases", nil,
 		fmt.Sprintf("Phases of the CRD migration to skip: %s, %s or %s. The migration rewrites objects that are stored in an older API version.", crdmigrator.StorageVersionMigrationPhase, crdmigrator.CleanupManagedFieldsPhase, allPhases))
 
 	f.StringToIntVar(&s.dataLimits, "bootstrap-data-limit", bootstrapdata.DefaultLimits(),
 		fmt.Sprintf("Maximum size of bootstrap data in bytes by kind of infrastructure, as KIND=BYTES. 0 disables the limit. Both providers render bootstrap data, and need the same limits. The annotation %s of an RKE2Config takes precedence (docs/bootstrap.md).", bootstrapv1.DataLimitAnnotation))
-	f.StringVar(&s.scratchDir, "scratch-dir", "",
-		"Directory for etcd snapshots while they are verified before a restore. The directory needs room for two copies of the largest database. The manifests use an emptyDir volume. If empty, the directory for temporary files is used.")
-	f.StringSliceVar(&s.cloudRole, "allow-cloud-role", []string{"*"},
-		"Control planes without s3CredentialSecret for which the manager uses its own cloud role, as patterns NAMESPACE or NAMESPACE/ENDPOINT/BUCKET, in which * matches any text. An empty value or none forbids the role (docs/operate/bucket.md).")
 	f.StringVar(&s.decisionTrace, "decision-trace", "",
 		"File to which every decision about a control plane is appended as a line of JSON: observation, decision and result (docs/decision-trace.md). If empty, no decisions are recorded.")
 	s.traceMaxSize = defaultTraceSize
@@ -122,19 +117,6 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	s.logging = logs.NewOptions()
 	logsv1.AddFlags(s.logging, f)
 	duration.UseIn(f)
-}
-
-func (s *settings) addWebhooksTo(f *pflag.FlagSet) {
-	f.IntVar(&s.webhooks.Port, "webhook-port", 9443, "Port of the admission and conversion webhooks. 0 disables the webhooks.")
-	f.StringVar(&s.webhooks.CertDir, "webhook-cert-dir", "/tmp/k8s-webhook-server/serving-certs", "Directory with tls.crt and tls.key of the webhook server, for a certificate of your own. Ignored if --webhook-cert-secret is set.")
-	f.StringVar(&s.webhooks.Secret, "webhook-cert-secret", "",
-		"Secret in which the manager maintains the certificate of the webhook server. The manager reads the Secret through the API, no mount is required.")
-	f.StringVar(&s.webhooks.SecretNamespace, "webhook-cert-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of --webhook-cert-secret and --webhook-service. Defaults to the environment variable POD_NAMESPACE.")
-	f.StringVar(&s.webhooks.Service, "webhook-service", "", "Service of the webhooks, for which the certificate is issued.")
-	f.BoolVar(&s.extension, "runtime-extension", false,
-		"Serve Cluster API's in-place hooks for the workers of MachineDeployments on the port of the webhooks. Cluster API calls the hooks only if an ExtensionConfig registers the manager (docs/operate/in-place-workers.md). The manifests set this flag. Ignored if --webhook-port is 0.")
-	f.BoolVar(&s.webhooks.CrossNamespaceReferences, "allow-cross-namespace-references", false,
-		"Allow specs to reference Secrets and ConfigMaps in other namespaces. Every user who can create a cluster can then read them. Both providers render bootstrap data, and need the same setting.")
 }
 
 func (s *settings) startLogging() error {
@@ -162,7 +144,6 @@ func (s *settings) options(rest []string) (manager.Options, error) {
 		ClusterBurst:       s.clusterBurst,
 		HealthAddress:      s.healthAddress,
 		ProfilerAddress:    s.profiler,
-		ScratchDir:         s.scratchDir,
 		Webhooks:           s.webhooks,
 		RuntimeExtension:   s.extension,
 		Metrics:            *metrics,
@@ -189,7 +170,7 @@ func (s *settings) options(rest []string) (manager.Options, error) {
 		}
 		o.SkipMigrationPhases = append(o.SkipMigrationPhases, crdmigrator.Phase(phase))
 	}
-	err = errors.Join(s.setProviders(&o), s.setCloudRole(&o), s.setTimes(&o), s.setRollouts(&o))
+	err = errors.Join(s.setProviders(&o), s.setStorage(&o), s.setTimes(&o), s.setRollouts(&o))
 	return o, err
 }
 
@@ -211,31 +192,6 @@ func (s *settings) setProviders(o *manager.Options) error {
 	}
 	if s.extension && !o.ControlPlane {
 		return fmt.Errorf("--runtime-extension requires --provider %s or %s", controlPlaneProvider, bothProviders)
-	}
-	return nil
-}
-
-func (s *settings) setRollouts(o *manager.Options) error {
-	if s.rollouts < 0 {
-		return fmt.Errorf("--max-concurrent-rollouts %d is invalid: use a number of control planes, or 0 for no limit", s.rollouts)
-	}
-	if s.rollouts > 0 && !o.ControlPlane {
-		return fmt.Errorf("--max-concurrent-rollouts requires --provider %s or %s", controlPlaneProvider, bothProviders)
-	}
-	if s.soak < 0 {
-		return fmt.Errorf("--wave-soak-time %s is invalid: use a duration such as 1h, or 0 for no waves", s.soak)
-	}
-	if s.soak > 0 && !o.ControlPlane {
-		return fmt.Errorf("--wave-soak-time requires --provider %s or %s", controlPlaneProvider, bothProviders)
-	}
-	o.MaxConcurrentRollouts = s.rollouts
-	o.WaveSoakTime = s.soak
-	return nil
-}
-
-func (s *settings) setCloudRole(o *manager.Options) error {
-	if err := o.CloudRole.Restrict(s.cloudRole); err != nil {
-		return fmt.Errorf("--allow-cloud-role: %w", err)
 	}
 	return nil
 }

@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -17,22 +14,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane"
 	"github.com/drover-project/drover/internal/controlplane/act"
 	"github.com/drover-project/drover/internal/controlplane/observe"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	"github.com/drover-project/drover/internal/management/eventseries"
-	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/preflight"
 	"github.com/drover-project/drover/internal/restart"
-	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/rotation"
-	"github.com/drover-project/drover/internal/snapshot"
 	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload"
@@ -74,7 +64,10 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err != nil {
 		return err
 	}
-	queue := o.queue(mgr.GetCache(), &observing)
+	queue, err := o.queue(ctx, mgr, &observing)
+	if err != nil {
+		return err
+	}
 	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Workers: connector, CAs: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	keeper.Kubeconfigs = connector.Kubeconfigs
 	changer := &restart.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
@@ -114,19 +107,6 @@ func addPreflight(mgr ctrl.Manager, o Options, recorder events.EventRecorder) er
 	return r.SetupWithManager(mgr, controller.Options{MaxConcurrentReconciles: o.Concurrency})
 }
 
-// queue returns the queue of rollouts, nil without a limit and without waves. The observer gets its view of the queue.
-func (o Options) queue(cache client.Reader, observing *observe.Options) *rolloutlimit.Queue {
-	if o.MaxConcurrentRollouts == 0 && o.WaveSoakTime == 0 {
-		return nil
-	}
-	q := &rolloutlimit.Queue{Limit: o.MaxConcurrentRollouts, Soak: o.WaveSoakTime, Cache: cache, WatchFilter: o.WatchFilter, Now: time.Now}
-	observing.SlotState = q.SlotState
-	if q.Soak > 0 {
-		observing.Waves, observing.Watched = q.Waves, q.Watched
-	}
-	return q
-}
-
 // caBundle returns the CAs of an API server in PEM format.
 func caBundle(config *rest.Config) ([]byte, error) {
 	only := &rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: config.CAData, CAFile: config.CAFile}}
@@ -134,53 +114,6 @@ func caBundle(config *rest.Config) ([]byte, error) {
 		return nil, fmt.Errorf("failed to read the CA of the management cluster: %w", err)
 	}
 	return only.CAData, nil
-}
-
-// installed returns the kinds of operations whose CustomResourceDefinitions exist: a Deployment of the previous provider,
-// or of an earlier release, may run this image. Each kind needs snapshots and the kinds before it.
-func installed(mapper meta.RESTMapper, log logr.Logger) ([]record.Kind, error) {
-	var out []record.Kind
-	for _, k := range record.Kinds() {
-		for _, kind := range []string{k.String(), "RKE2Snapshot"} {
-			_, err := mapper.RESTMapping(controlplanev1.GroupVersion.WithKind(kind).GroupKind(), controlplanev1.GroupVersion.Version)
-			switch {
-			case meta.IsNoMatchError(err) && len(out) == 0:
-				log.Info("Snapshots, restores and rotations are not available, because a kind is not installed", "kind", kind)
-				return nil, nil
-			case meta.IsNoMatchError(err):
-				log.Info("An operation is not available, because its kind is not installed", "kind", kind)
-				return out, nil
-			case err != nil:
-				return nil, fmt.Errorf("failed to look for kind %s: %w", kind, err)
-			}
-		}
-		out = append(out, k)
-	}
-	return out, nil
-}
-
-// addOperations adds the controllers of snapshots and operations, and returns the installed kinds of operations.
-func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) ([]record.Kind, error) {
-	kinds, err := installed(mgr.GetRESTMapper(), mgr.GetLogger())
-	if len(kinds) == 0 {
-		return nil, err
-	}
-	if err := removeCopies(o.ScratchDir); err != nil {
-		return nil, err
-	}
-	buckets, members := *observing.Storage, observing.Connector
-	verifier := &restore.Reconciler{
-		Lifecycle: operation.Lifecycle{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), WatchFilter: o.WatchFilter},
-		Verifier:  &restore.Verifier{Live: mgr.GetAPIReader(), Storage: buckets, Members: members, ScratchDir: o.ScratchDir},
-		Observe: func(ctx context.Context, s *scope.Scope) (model.Observation, error) {
-			return observe.New(observing).Observe(ctx, s)
-		},
-	}
-	taker := &snapshot.Reconciler{Lifecycle: verifier.Lifecycle, Storage: buckets, Members: members, ScratchDir: o.ScratchDir}
-	if slices.Contains(kinds, record.Rotations) {
-		err = (&rotation.Reconciler{Lifecycle: verifier.Lifecycle}).SetupWithManager(mgr)
-	}
-	return kinds, errors.Join(err, verifier.SetupWithManager(mgr), taker.SetupWithManager(mgr))
 }
 
 // connections returns the options for the connections to workload clusters.

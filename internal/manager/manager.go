@@ -51,6 +51,9 @@ type Options struct {
 	MaxConcurrentRollouts int
 	// WaveSoakTime is how long all earlier waves must have been healthy before a wave begins. Zero means no waves.
 	WaveSoakTime time.Duration
+	// FleetLabel is the label of Namespaces that groups them into fleets, each with its own waves and rollout slots.
+	// If empty, all control planes are one fleet.
+	FleetLabel string
 	// SyncPeriod is the minimum interval at which all watched objects are
 	// reconciled.
 	SyncPeriod time.Duration
@@ -70,6 +73,8 @@ type Options struct {
 	// ScratchDir is the folder for snapshots while they are verified. If empty, the
 	// system's folder for temporary files is used.
 	ScratchDir string
+	// ScratchLimit is the number of bytes that all snapshots in ScratchDir may have together. Zero means the default.
+	ScratchLimit int64
 	// CloudRole restricts the buckets at which the manager uses its cloud role.
 	CloudRole storage.CloudRole
 

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/drover-project/drover/internal/manager"
+)
+
+// rolloutSettings are the flags for rollout slots and waves.
+type rolloutSettings struct {
+	rollouts int
+	soak     time.Duration
+}
+
+func (s *settings) addRolloutsTo(f *pflag.FlagSet) {
+	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time. A stuck rollout keeps its rollout slot. 0 means no limit (docs/operate/concurrent-rollouts.md).")
+	f.DurationVar(&s.soak, "wave-soak-time", 0, "Time for which all control planes with a lower rollout-order must have been healthy before a control plane begins a change (e.g. 1h). 0 disables waves (docs/operate/waves.md).")
+}
+
+func (s *settings) setRollouts(o *manager.Options) error {
+	if s.rollouts < 0 {
+		return fmt.Errorf("--max-concurrent-rollouts %d is invalid: use a number of control planes, or 0 for no limit", s.rollouts)
+	}
+	if s.rollouts > 0 && !o.ControlPlane {
+		return fmt.Errorf("--max-concurrent-rollouts requires --provider %s or %s", controlPlaneProvider, bothProviders)
+	}
+	if s.soak < 0 {
+		return fmt.Errorf("--wave-soak-time %s is invalid: use a duration such as 1h, or 0 for no waves", s.soak)
+	}
+	if s.soak > 0 && !o.ControlPlane {
+		return fmt.Errorf("--wave-soak-time requires --provider %s or %s", controlPlaneProvider, bothProviders)
+	}
+	o.MaxConcurrentRollouts = s.rollouts
+	o.WaveSoakTime = s.soak
+	return nil
+}
