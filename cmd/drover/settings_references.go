@@ -1,8 +1,14 @@
 package main
 
-import "github.com/spf13/pflag"
+import (
+	"github.com/spf13/pflag"
+
+	"github.com/drover-project/drover/internal/input/crossnamespace"
+)
 
 func (s *settings) addReferencesTo(f *pflag.FlagSet) {
-	f.BoolVar(&s.webhooks.CrossNamespaceReferences, "allow-cross-namespace-references", false,
-		"Allow specs to reference Secrets and ConfigMaps in other namespaces. Every user who can create a cluster can then read them. Both providers render bootstrap data, and need the same setting.")
+	f.VarPF(&s.webhooks.CrossNamespaceReferences, crossnamespace.Flag, "",
+		"Other namespaces in which specs may reference Secrets and ConfigMaps: a list (e.g. =shared,registry), true for all, or false for none. The flag without a value means true. "+
+			"Every user who can create a cluster can read all Secrets and ConfigMaps of these namespaces. Both providers render bootstrap data, and need the same setting.",
+	).NoOptDefVal = "true"
 }

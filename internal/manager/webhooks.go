@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/restart/extension"
 	"github.com/drover-project/drover/internal/webhook/admission"
 	"github.com/drover-project/drover/internal/webhook/conversion"
@@ -29,9 +30,8 @@ type Webhooks struct {
 	// that namespace. Without Secret, the certificate files and the CA bundles have
 	// to be provided by other means, for example by cert-manager.
 	Secret, SecretNamespace, Service string
-	// CrossNamespaceReferences allows specs to reference Secrets and ConfigMaps in
-	// other namespaces.
-	CrossNamespaceReferences bool
+	// CrossNamespaceReferences are the other namespaces in which specs may reference Secrets and ConfigMaps.
+	CrossNamespaceReferences crossnamespace.Allowed
 }
 
 // Names of the webhook configurations in the released manifests.

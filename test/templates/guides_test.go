@@ -85,7 +85,7 @@ func expectPatchWorks(t *testing.T, object unstructured.Unstructured, text strin
 		cp := &controlplanev1.RKE2ControlPlane{}
 		g.Expect(yaml.UnmarshalStrict(data, cp)).To(Succeed(), text)
 		controlplane.Default(&cp.Spec)
-		g.Expect(controlplane.Validate(nil, cp, false).Errors).To(BeEmpty(), text)
+		g.Expect(controlplane.Validate(nil, cp, nil).Errors).To(BeEmpty(), text)
 	case "MachineDeployment":
 		g.Expect(yaml.UnmarshalStrict(data, &clusterv1.MachineDeployment{})).To(Succeed(), text)
 	case "Cluster":

@@ -77,7 +77,7 @@ func TestControlPlanesAreAdmittedWithoutAWarning(t *testing.T) {
 		for _, variables := range []map[string]string{nil, withBucket} {
 			cp := strictly[controlplanev1.RKE2ControlPlane](t, readWith(t, name, variables).ofKind("RKE2ControlPlane")[0].Object)
 			controlplane.Default(&cp.Spec)
-			NewWithT(t).Expect(controlplane.Validate(nil, cp, false)).To(BeZero())
+			NewWithT(t).Expect(controlplane.Validate(nil, cp, nil)).To(BeZero())
 		}
 	})
 }

@@ -13,13 +13,10 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/input/text"
 	"github.com/drover-project/drover/internal/render"
 )
-
-// crossNamespaceFlag is the manager's flag that allows references to other namespaces. Admission also enforces the
-// rule, but stored objects may be older than the rule, and RKE2Configs that are created from them are not rejected.
-const crossNamespaceFlag = "--allow-cross-namespace-references"
 
 // resolver reads the Secrets and ConfigMaps that a config references. Each problem is a Wait with the name of the
 // field.
@@ -27,7 +24,7 @@ type resolver struct {
 	reader client.Reader
 	// namespace is the default namespace of references.
 	namespace      string
-	crossNamespace bool
+	crossNamespace crossnamespace.Allowed
 }
 
 // contents reads all objects that the settings reference and the machine needs.
@@ -257,14 +254,13 @@ func (v *resolver) configMap(ctx context.Context, field, namespace, name string,
 }
 
 func (v *resolver) get(ctx context.Context, field, kind, namespace, name string, keys []string, obj client.Object) error {
-	if namespace == "" {
-		namespace = v.namespace
-	}
+	// Admission has the same rule, but stored objects may be older than the rule or than the flag.
+	namespace, allowed := v.crossNamespace.Resolve(v.namespace, namespace)
 	key := client.ObjectKey{Namespace: namespace, Name: name}
-	if namespace != v.namespace && !v.crossNamespace {
+	if !allowed {
 		return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 			"%s: %s %s%s is in another namespace, which is not allowed: copy the object to namespace %s and reference the copy, "+
-				"or start the managers with %s", field, kind, key, list(keys), v.namespace, crossNamespaceFlag)
+				"or %s", field, kind, key, list(keys), v.namespace, v.crossNamespace.Remedy(namespace))
 	}
 	err := v.reader.Get(ctx, key, obj)
 	if apierrors.IsNotFound(err) {

@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/render"
 )
 
@@ -19,7 +20,7 @@ func TestOtherNamespacesNeedTheFlag(t *testing.T) {
 		Data:       map[string][]byte{"a": []byte("hunter2"), "b": []byte("hunter3")},
 	}).Build()
 	for name, c := range map[string]struct {
-		allowed bool
+		allowed crossnamespace.Allowed
 		keys    []string
 		want    string
 	}{
@@ -27,7 +28,10 @@ func TestOtherNamespacesNeedTheFlag(t *testing.T) {
 			"or start the managers with --allow-cross-namespace-references"},
 		"one key":   {keys: []string{"a"}, want: "f: Secret shared/login (key a) is in another namespace"},
 		"some keys": {keys: []string{"a", "b"}, want: "f: Secret shared/login (keys a, b) is in another namespace"},
-		"allowed":   {allowed: true, keys: []string{"a"}},
+		"allowed":   {allowed: crossnamespace.All(), keys: []string{"a"}},
+		"listed":    {allowed: crossnamespace.Allowed{"registry", "shared"}},
+		"not listed": {allowed: crossnamespace.Allowed{"registry"}, want: "f: Secret shared/login is in another namespace, which is not allowed: " +
+			"copy the object to namespace own and reference the copy, or add shared to the managers' flag --allow-cross-namespace-references"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			resolver := resolver{reader: reader, namespace: "own", crossNamespace: c.allowed}

@@ -17,6 +17,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -33,9 +34,9 @@ type Renderer struct {
 
 // Settings configure the rendering. All managers of an installation need the same settings.
 type Settings struct {
-	// CrossNamespaceReferences allows references to Secrets and ConfigMaps in other namespaces. By default, such a
-	// reference is a Wait, because users could otherwise read any Secret with the manager's permissions.
-	CrossNamespaceReferences bool
+	// CrossNamespaceReferences are the other namespaces in which specs may reference Secrets and ConfigMaps. A
+	// reference to any further namespace is a Wait.
+	CrossNamespaceReferences crossnamespace.Allowed
 	// Limits are the maximum sizes of bootstrap data by kind of infrastructure.
 	Limits Limits
 }

@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
@@ -44,9 +45,8 @@ type Upkeep struct {
 	Servers Servers
 	// Workers provides information from the workers. Nil disables the corresponding step.
 	Workers Workers
-	// CrossNamespaceReferences allows specs to reference Secrets in other
-	// namespaces.
-	CrossNamespaceReferences bool
+	// CrossNamespaceReferences are the other namespaces in which specs may reference Secrets.
+	CrossNamespaceReferences crossnamespace.Allowed
 	// CAs provides etcd's CAs from the servers. Nil
 	// disables the corresponding step.
 	CAs CAs

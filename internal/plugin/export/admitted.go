@@ -9,6 +9,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/controlplane"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
@@ -45,10 +46,10 @@ func refusals(o *unstructured.Unstructured) (field.ErrorList, error) {
 }
 
 // validateAsNew allows references to other namespaces, which have their own warning.
-func validateAsNew[T any](o *unstructured.Unstructured, validate func(stored, object *T, crossNamespace bool) finding.List) (field.ErrorList, error) {
+func validateAsNew[T any](o *unstructured.Unstructured, validate func(stored, object *T, crossNamespace crossnamespace.Allowed) finding.List) (field.ErrorList, error) {
 	typed := new(T)
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, typed); err != nil {
 		return nil, err
 	}
-	return validate(nil, typed, true).Errors, nil
+	return validate(nil, typed, crossnamespace.All()).Errors, nil
 }

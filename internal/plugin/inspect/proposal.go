@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/plugin/manifest"
@@ -87,7 +88,7 @@ func (o *Outlook) change(ctx context.Context, sc *scope.Scope, p Proposal) error
 		o.Warnings = append(o.Warnings, "The control plane belongs to a ClusterClass: make the change in spec.topology of the Cluster")
 	}
 	// The manager decides whether references to other namespaces are allowed.
-	found := admission.Validate(stored, changed, true)
+	found := admission.Validate(stored, changed, crossnamespace.All())
 	o.Warnings = append(o.Warnings, found.Warnings...)
 	if len(found.Errors) > 0 {
 		return o.refuse(texts(found.Errors))

@@ -20,6 +20,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/controlplane/observe"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/permission"
@@ -67,7 +68,7 @@ func NewSession(config *rest.Config, key client.ObjectKey) (*Session, error) {
 	s.observer = observe.New(observe.Options{
 		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, AfterStart: true, SlotState: reportedSlot, Waves: reportedWaves,
 		// The flags of the manager are not known here.
-		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: true},
+		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: crossnamespace.All()},
 	})
 	return s, nil
 }

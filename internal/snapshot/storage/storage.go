@@ -13,6 +13,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/input/text"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
@@ -32,8 +33,8 @@ var ErrNoBucket = errors.New("the control plane has no bucket for snapshots: set
 type Storage struct {
 	// Reader reads Secrets without a cache.
 	Reader client.Reader
-	// CrossNamespaceReferences allows specs to reference Secrets in other namespaces.
-	CrossNamespaceReferences bool
+	// CrossNamespaceReferences are the other namespaces in which specs may reference Secrets.
+	CrossNamespaceReferences crossnamespace.Allowed
 	// CloudRole restricts the buckets that are opened without a credential Secret.
 	CloudRole CloudRole
 	// OpenDisk opens the disk of a single server. Nil means that there are only buckets.
@@ -107,12 +108,10 @@ func (s Storage) referenced(ctx context.Context, namespace string, ref *corev1.O
 	if ref == nil {
 		return nil, nil
 	}
+	namespace, allowed := s.CrossNamespaceReferences.Resolve(namespace, ref.Namespace)
 	key := client.ObjectKey{Namespace: namespace, Name: ref.Name}
-	if ref.Namespace != "" && ref.Namespace != namespace {
-		if !s.CrossNamespaceReferences {
-			return nil, fmt.Errorf("read Secret %s/%s: references to other namespaces are not allowed", ref.Namespace, ref.Name)
-		}
-		key.Namespace = ref.Namespace
+	if !allowed {
+		return nil, fmt.Errorf("read Secret %s: references to other namespaces are not allowed: copy the Secret, or %s", key, s.CrossNamespaceReferences.Remedy(namespace))
 	}
 	secret := &corev1.Secret{}
 	if err := s.Reader.Get(ctx, key, secret); err != nil {

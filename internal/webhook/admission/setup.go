@@ -8,6 +8,7 @@ import (
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/controlplane"
 )
@@ -16,8 +17,8 @@ import (
 type Options struct {
 	// Bootstrap and ControlPlane enable the providers.
 	Bootstrap, ControlPlane bool
-	// CrossNamespaceReferences allows specs to reference Secrets and ConfigMaps in other namespaces.
-	CrossNamespaceReferences bool
+	// CrossNamespaceReferences are the other namespaces in which specs may reference Secrets and ConfigMaps.
+	CrossNamespaceReferences crossnamespace.Allowed
 }
 
 // SetupWithManager registers the admission webhooks with the manager's webhook server.

@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
@@ -27,9 +28,9 @@ func (r *reader) step() check.Admission {
 		from = running.String()
 	}
 	// The checks ask the table of releases themselves, with facts that admission lacks.
-	without := admission.Validate(nil, changed, true)
+	without := admission.Validate(nil, changed, crossnamespace.All())
 	without.Add(admission.OfRelease(r.withVersion(from), changed))
-	return added(admission.Validate(r.withVersion(from), changed, true), without)
+	return added(admission.Validate(r.withVersion(from), changed, crossnamespace.All()), without)
 }
 
 // added returns the findings that are not in before.
@@ -46,9 +47,9 @@ func added(after, before finding.List) check.Admission {
 // settings compares the target with the version that runs, and not with the spec, which may already have the target.
 func (r *reader) settings(ctx context.Context) (out []check.Settings) {
 	current := check.Lowest(r.observation)
-	without := admission.Validate(nil, r.withVersion(current.String()), true)
+	without := admission.Validate(nil, r.withVersion(current.String()), crossnamespace.All())
 	without.Add(admission.OfRelease(nil, r.scope.ControlPlane))
-	servers := added(admission.Validate(nil, r.scope.ControlPlane, true), without)
+	servers := added(admission.Validate(nil, r.scope.ControlPlane, crossnamespace.All()), without)
 	out = append(out, check.Settings{Object: "RKE2ControlPlane " + r.stored.Name, Added: fact(servers, nil)})
 	groups, err := r.groups()
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
@@ -14,8 +15,8 @@ import (
 )
 
 // Config validates an RKE2Config. stored is the object before an update, nil for
-// a new object. crossNamespace allows references to other namespaces.
-func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace bool) finding.List {
+// a new object. crossNamespace are the other namespaces that may be referenced.
+func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace crossnamespace.Allowed) finding.List {
 	check := func(c *bootstrapv1.RKE2Config) finding.List {
 		machine := render.Input{Role: render.Worker, Config: c.Spec}
 		return Settings(field.NewPath("spec"), machine, reference.Policy{Namespace: c.Namespace, CrossNamespace: crossNamespace})
@@ -30,7 +31,7 @@ func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace bool) finding
 
 // Template validates an RKE2ConfigTemplate, like Config. Templates are mutable,
 // like KubeadmConfigTemplates: a change applies to new machines.
-func Template(stored, object *bootstrapv1.RKE2ConfigTemplate, crossNamespace bool) finding.List {
+func Template(stored, object *bootstrapv1.RKE2ConfigTemplate, crossNamespace crossnamespace.Allowed) finding.List {
 	check := func(t *bootstrapv1.RKE2ConfigTemplate) finding.List {
 		template := field.NewPath("spec", "template")
 		found := finding.List{Errors: t.Spec.Template.ObjectMeta.Validate(template.Child("metadata"))}

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 	"github.com/drover-project/drover/test/findingtest"
@@ -31,12 +32,12 @@ func TestConfig(t *testing.T) {
 	plain := func(*spec) {}
 	for name, c := range map[string]struct {
 		stored, object *bootstrapv1.RKE2Config
-		allowed        bool
+		allowed        crossnamespace.Allowed
 		want           want
 	}{
 		"created":         {object: config(plain)},
 		"created, wrong":  {object: config(crossing), want: want{Errors: []string{refusal}}},
-		"allowed":         {object: config(crossing), allowed: true},
+		"allowed":         {object: config(crossing), allowed: crossnamespace.All()},
 		"became wrong":    {stored: config(plain), object: config(crossing), want: want{Errors: []string{refusal}}},
 		"was wrong":       {stored: config(crossing), object: config(crossing), want: want{Warnings: []string{"accepted because the stored object has the same error: " + refusal}}},
 		"was wrong, else": {stored: config(crossing), object: config(func(s *spec) { crossing(s); s.AgentConfig.DataDir = "/d" }), want: want{Warnings: []string{"accepted"}}},
@@ -83,7 +84,7 @@ func TestTemplate(t *testing.T) {
 		}), want: want{Errors: []string{`spec.template.metadata.labels: Invalid value: "b c"`}}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			findingtest.Check(t, bootstrap.Template(c.stored, c.object, false), c.want)
+			findingtest.Check(t, bootstrap.Template(c.stored, c.object, nil), c.want)
 		})
 	}
 }
@@ -97,7 +98,7 @@ func TestPlaceholderOfUserData(t *testing.T) {
 		for _, format := range []bootstrapv1.Format{bootstrapv1.CloudConfig, bootstrapv1.Ignition} {
 			found := bootstrap.Template(nil, template(func(t *bootstrapv1.RKE2ConfigTemplate) {
 				t.Spec.Template.Spec.AgentConfig = bootstrapv1.RKE2AgentConfig{Format: format, AdditionalUserData: bootstrapv1.AdditionalUserData{Config: text}}
-			}), false)
+			}), nil)
 			if (len(found.Errors) == 0) != accepted {
 				t.Errorf("%s, %q: %v", format, text, found.Errors)
 			}

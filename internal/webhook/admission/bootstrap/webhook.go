@@ -5,6 +5,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 	"github.com/drover-project/drover/internal/webhook/admission/serve"
 )
@@ -15,7 +16,7 @@ import (
 // +kubebuilder:webhook:verbs=create;update,path=/validate-bootstrap-cluster-x-k8s-io-v1beta2-rke2configtemplate,mutating=false,failurePolicy=fail,matchPolicy=Equivalent,groups=bootstrap.cluster.x-k8s.io,resources=rke2configtemplates,versions=v1beta2,name=validation.rke2configtemplate.bootstrap.cluster.x-k8s.io,sideEffects=None,admissionReviewVersions=v1
 
 // SetupWithManager registers the webhooks of both kinds.
-func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
+func SetupWithManager(mgr ctrl.Manager, crossNamespace crossnamespace.Allowed) error {
 	err := serve.Register(mgr, serve.Kind[*bootstrapv1.RKE2Config]{
 		Empty:   func() *bootstrapv1.RKE2Config { return &bootstrapv1.RKE2Config{} },
 		Default: func(c *bootstrapv1.RKE2Config) { Default(&c.Spec) },

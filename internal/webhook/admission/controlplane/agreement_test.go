@@ -81,13 +81,13 @@ func TestChangeOfAgreement(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored, object := valid(complete, c.was), valid(complete, c.now)
-			findingtest.Check(t, Validate(stored, object, false), want{})
+			findingtest.Check(t, Validate(stored, object, nil), want{})
 			running("v1.35.3+rke2r1")(stored)
-			findingtest.Check(t, Validate(stored, object, false), c.want)
+			findingtest.Check(t, Validate(stored, object, nil), c.want)
 			stored = valid(complete, c.was, func(cp *controlPlane) {
 				cp.Annotations = map[string]string{controlplanev1.InitializedAnnotation: "true"}
 			})
-			findingtest.Check(t, Validate(stored, object, false), c.want)
+			findingtest.Check(t, Validate(stored, object, nil), c.want)
 		})
 	}
 }

@@ -21,7 +21,7 @@ func TestUpgradeInAnAirGap(t *testing.T) {
 		{agent: "airGapped: true, " + mirror + ", " + sum("a"), change: "agentConfig: {" + sum("b") + "}"},
 	} {
 		agent := "agentConfig: {" + c.agent + "}"
-		found := Validate(written(t, agent, before), written(t, agent, "version: v1.36.3+rke2r1", c.change), false)
+		found := Validate(written(t, agent, before), written(t, agent, "version: v1.36.3+rke2r1", c.change), nil)
 		want := gomega.BeEmpty()
 		if c.want != "" {
 			want = gomega.ConsistOf(gomega.ContainSubstring(c.want))

@@ -18,17 +18,17 @@ func TestProxyWithoutTheHostsGetsAWarning(t *testing.T) {
 			cp.Spec.AgentConfig.Proxy = &bootstrapv1.Proxy{HTTPProxy: "http://proxy:3128", HTTPSProxy: "http://proxy:3128", NoProxy: excluded}
 		})
 	}
-	g, found := gomega.NewWithT(t), Validate(nil, proxy(), false)
+	g, found := gomega.NewWithT(t), Validate(nil, proxy(), nil)
 	g.Expect(found.Errors).To(gomega.BeEmpty())
 	g.Expect(found.Warnings).To(gomega.ConsistOf(gomega.And(gomega.HavePrefix("spec.agentConfig.proxy.noProxy: "), gomega.ContainSubstring("etcd members"))))
-	g.Expect(Validate(nil, proxy("192.168.0.0/24"), false).Warnings).To(gomega.BeEmpty())
+	g.Expect(Validate(nil, proxy("192.168.0.0/24"), nil).Warnings).To(gomega.BeEmpty())
 }
 
 func TestConflictIsRefusedOnlyWhenItIsNew(t *testing.T) {
 	g := gomega.NewWithT(t)
 	cp := valid(withOwnFile("/etc/rancher/rke2/config.yaml.d/a.yaml", "cluster-cidr: 10.45.0.0/16,fd00:45::/56\nservice-cidr: 10.46.0.0/16"))
-	g.Expect(Validate(nil, cp, false).Errors).To(gomega.ConsistOf(gomega.HaveField("Field", "spec.files[0].content[service-cidr]")))
-	stored := Validate(cp, cp, false)
+	g.Expect(Validate(nil, cp, nil).Errors).To(gomega.ConsistOf(gomega.HaveField("Field", "spec.files[0].content[service-cidr]")))
+	stored := Validate(cp, cp, nil)
 	g.Expect(stored.Errors).To(gomega.BeEmpty())
 	g.Expect(stored.Warnings).To(gomega.ContainElement(gomega.ContainSubstring("IP families")))
 	g.Expect(FatalValues(cp)).To(gomega.BeEmpty(), "a conflict stops no rollout")
@@ -36,7 +36,7 @@ func TestConflictIsRefusedOnlyWhenItIsNew(t *testing.T) {
 
 func TestRegistriesInAFileFollowTheRulesOfTheField(t *testing.T) {
 	cp := valid(withOwnFile("/etc/rancher/rke2/registries.yaml", "mirrors: {'*.example.org': {endpoint: ['ftp://m.example.org']}}"))
-	gomega.NewWithT(t).Expect(Validate(nil, cp, false).Warnings).To(gomega.ConsistOf(
+	gomega.NewWithT(t).Expect(Validate(nil, cp, nil).Warnings).To(gomega.ConsistOf(
 		gomega.HavePrefix("spec.files[0].content.mirrors[*.example.org]: has no effect"),
 		gomega.HavePrefix("spec.files[0].content.mirrors[*.example.org].endpoint[0]: has no effect")))
 }

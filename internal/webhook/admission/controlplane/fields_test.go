@@ -39,7 +39,7 @@ func TestEveryTextHasARule(t *testing.T) {
 		cp := written(t, "{registrationMethod: address, registrationAddress: a}")
 		cp.Spec.AgentConfig.AirGapped = strings.HasSuffix(path, "airGappedChecksum")
 		set(reflect.ValueOf(&cp.Spec).Elem(), nonsense)
-		found := Validate(nil, cp, false)
+		found := Validate(nil, cp, nil)
 		texts := found.Warnings
 		for _, err := range found.Errors {
 			texts = append(texts, err.Field)

@@ -36,12 +36,12 @@ func TestHealthChecks(t *testing.T) {
 		if c.error != "" {
 			expected.Errors = []string{path + c.error}
 		}
-		findingtest.Check(t, Validate(nil, valid(func(cp *controlPlane) { cp.Spec.Rollout.HealthChecks = []check{c.check} }), false), expected)
+		findingtest.Check(t, Validate(nil, valid(func(cp *controlPlane) { cp.Spec.Rollout.HealthChecks = []check{c.check} }), nil), expected)
 	}
 	mistyped := valid(func(cp *controlPlane) {
 		cp.Annotations = map[string]string{controlplanev1.IgnoredHealthChecksAnnotation: "sohp"}
 	})
-	findingtest.Check(t, Validate(nil, mistyped, false), want{Warnings: []string{
+	findingtest.Check(t, Validate(nil, mistyped, nil), want{Warnings: []string{
 		`metadata.annotations[rke2.controlplane.cluster.x-k8s.io/ignored-health-checks]: spec.rollout.healthChecks has no check with the name "sohp"`,
 	}})
 }

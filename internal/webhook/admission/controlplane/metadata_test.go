@@ -48,7 +48,7 @@ func TestBothFormsOfHoldAndOrder(t *testing.T) {
 		"no order remains":       {ordered("", "unlimited"), ordered("", ""), []string{"spec.rollout.order: is not set, so the control plane is now in wave 0"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			findingtest.Check(t, Validate(c.stored, c.object, false), want{Warnings: c.warnings})
+			findingtest.Check(t, Validate(c.stored, c.object, nil), want{Warnings: c.warnings})
 		})
 	}
 }

@@ -122,8 +122,8 @@ func TestEachRuleGivesOneResultInEveryNotation(t *testing.T) {
 		for field, document := range c.documents() {
 			g := gomega.NewWithT(t)
 			object := written(t, c.with, document)
-			g.Expect(texts(Validate(nil, object, false), c.part)).To(gomega.HaveExactElements(gomega.And(gomega.HavePrefix(c.result+" "), gomega.ContainSubstring(" "+field))), document)
-			g.Expect(Validate(object, object, false).Errors).To(gomega.BeEmpty(), "a stored value: %s", document)
+			g.Expect(texts(Validate(nil, object, nil), c.part)).To(gomega.HaveExactElements(gomega.And(gomega.HavePrefix(c.result+" "), gomega.ContainSubstring(" "+field))), document)
+			g.Expect(Validate(object, object, nil).Errors).To(gomega.BeEmpty(), "a stored value: %s", document)
 		}
 	}
 }
@@ -131,10 +131,10 @@ func TestEachRuleGivesOneResultInEveryNotation(t *testing.T) {
 func TestAFileThatReplacesAKeyDecides(t *testing.T) {
 	g := gomega.NewWithT(t)
 	found := Validate(nil, written(t, "version: v1.37.0+rke2r1", "serverConfig: {ingressController: [ingress-nginx]}",
-		"files: [{"+dropIn+"content: 'ingress-controller: traefik'}]"), false)
+		"files: [{"+dropIn+"content: 'ingress-controller: traefik'}]"), nil)
 	g.Expect(texts(found, "")).To(gomega.HaveExactElements(gomega.HavePrefix("warning spec.serverConfig.ingressController: has no effect, because /etc/rancher")))
 
-	found = Validate(nil, written(t, "files: [{"+dropIn+"content: 'token: [hunter2'}]"), false)
+	found = Validate(nil, written(t, "files: [{"+dropIn+"content: 'token: [hunter2'}]"), nil)
 	g.Expect(texts(found, "")).To(gomega.HaveExactElements(gomega.And(gomega.MatchRegexp(`^refused spec.files\[0\]: .* is not a YAML map`), gomega.Not(gomega.ContainSubstring("hunter2")))))
 }
 
@@ -153,7 +153,7 @@ func TestKeysThatAFileShouldNotHave(t *testing.T) {
 		"etcd-s3-timeout: 1m":           "",
 		"tls-san: [a.example]":          `^warning .* write tls-san\+`,
 	} {
-		found := texts(Validate(nil, written(t, fmt.Sprintf("files: [{%scontent: %q}]", dropIn, content)), false), "")
+		found := texts(Validate(nil, written(t, fmt.Sprintf("files: [{%scontent: %q}]", dropIn, content)), nil), "")
 		matches := gomega.BeEmpty()
 		if want != "" {
 			matches = gomega.HaveExactElements(gomega.MatchRegexp(want))
@@ -173,10 +173,10 @@ func TestAnAgreedValueMayChangeItsNotationOnly(t *testing.T) {
 			stored := written(t, was)
 			running(stored.Spec.Version)(stored)
 			for _, same := range c.was.documents() {
-				g.Expect(texts(Validate(stored, written(t, same), false), "must be equal")).To(gomega.BeEmpty(), "%s to %s", was, same)
+				g.Expect(texts(Validate(stored, written(t, same), nil), "must be equal")).To(gomega.BeEmpty(), "%s to %s", was, same)
 			}
 			for field, other := range c.now.documents() {
-				g.Expect(texts(Validate(stored, written(t, other), false), "must be equal")).To(
+				g.Expect(texts(Validate(stored, written(t, other), nil), "must be equal")).To(
 					gomega.HaveExactElements(gomega.HavePrefix("refused "+field)), "%s to %s", was, other)
 			}
 		}
@@ -205,7 +205,7 @@ func TestWhatAnUpgradeBrings(t *testing.T) {
 	} {
 		stored := written(t, c.with, "version: "+c.from+"+rke2r1")
 		running(stored.Spec.Version)(stored)
-		got := texts(Validate(stored, written(t, c.with, c.then, "version: "+c.to+"+rke2r1"), false), "")
+		got := texts(Validate(stored, written(t, c.with, c.then, "version: "+c.to+"+rke2r1"), nil), "")
 		var want []any
 		for _, prefix := range c.want {
 			want = append(want, gomega.HavePrefix(prefix))

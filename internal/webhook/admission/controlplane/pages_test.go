@@ -59,12 +59,12 @@ func TestExamplesOfNodeSettingsAreAdmitted(t *testing.T) {
 	if err := yaml.UnmarshalStrict([]byte(settings.Take(t, "A whole example", "kind:").Text), template); err != nil {
 		t.Fatal(err)
 	}
-	findingtest.Check(t, bootstrap.Template(nil, template, false), want{})
+	findingtest.Check(t, bootstrap.Template(nil, template, nil), want{})
 
 	for _, block := range append(settings.Left(), pages.Read(t, "../../../../docs/ignition.md").Left()...) {
 		if block.Language == "yaml" {
 			t.Run(block.Location, func(t *testing.T) {
-				findingtest.Check(t, Validate(nil, written(t, block.Text), false), want{})
+				findingtest.Check(t, Validate(nil, written(t, block.Text), nil), want{})
 			})
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
@@ -18,7 +19,7 @@ const restoreTimeout = 5 * time.Second
 // ValidateWithRestore is Validate, and also admits the version of the data that a restore has
 // verified. The rules for upgrades do not apply, because the restore replaces all servers and
 // their data. The reader must not be cached.
-func ValidateWithRestore(live client.Reader, stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bool) finding.List {
+func ValidateWithRestore(live client.Reader, stored, object *controlplanev1.RKE2ControlPlane, crossNamespace crossnamespace.Allowed) finding.List {
 	found := Validate(stored, object, crossNamespace)
 	if len(found.Errors) == 0 || stored == nil || stored.Spec.Version == object.Spec.Version {
 		return found

@@ -22,7 +22,7 @@ func TestVersionOfARestore(t *testing.T) {
 	set := func(version string) finding.List {
 		object := stored.DeepCopy()
 		object.Spec.Version = version
-		return controlplane.ValidateWithRestore(w.Management, stored, object, false)
+		return controlplane.ValidateWithRestore(w.Management, stored, object, nil)
 	}
 	w.Create(w.Management, &controlplanev1.RKE2Restore{
 		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "back", UID: "back"},

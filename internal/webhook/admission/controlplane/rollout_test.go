@@ -118,7 +118,7 @@ func TestTwoShapesOfASetting(t *testing.T) {
 		"restart":    {change: restarted("2026-03-09T09:00:00Z")},
 		"no restart": {change: restarted("now"), want: want{Warnings: []string{`metadata.annotations[cluster.x-k8s.io/restartedAt]: "now" is not a valid time, so no server is`}}},
 	} {
-		t.Run(name, func(t *testing.T) { findingtest.Check(t, Validate(nil, valid(c.change), false), c.want) })
+		t.Run(name, func(t *testing.T) { findingtest.Check(t, Validate(nil, valid(c.change), nil), c.want) })
 	}
 }
 
@@ -134,7 +134,7 @@ func TestMirrorThatReplacesNoServerGivesAWarning(t *testing.T) {
 	} {
 		stored, object := &controlPlane{}, &controlPlane{}
 		stored.Spec.PrivateRegistriesConfig.Mirrors, object.Spec.PrivateRegistriesConfig.Mirrors = c.was, c.is
-		warnings := strings.Join(Validate(stored, object, false).Warnings, "\n")
+		warnings := strings.Join(Validate(stored, object, nil).Warnings, "\n")
 		if strings.Contains(warnings, "mirrors[docker.io]: adding or removing a mirror") != c.warned {
 			t.Errorf("%s: %s", name, warnings)
 		}
@@ -147,5 +147,5 @@ func TestAStoredBucketWithAURLHoldsNoUpgrade(t *testing.T) {
 	})
 	changed := stored.DeepCopy()
 	changed.Spec.PreRKE2Commands = []string{"true"}
-	findingtest.Check(t, Validate(stored, changed, false), want{Warnings: []string{"accepted because the stored object has the same error: spec.serverConfig"}})
+	findingtest.Check(t, Validate(stored, changed, nil), want{Warnings: []string{"accepted because the stored object has the same error: spec.serverConfig"}})
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 )
 
 // scaler validates requests to the scale subresource, which the other webhooks
@@ -19,7 +20,7 @@ import (
 type scaler struct {
 	reader         client.Reader
 	decoder        admission.Decoder
-	crossNamespace bool
+	crossNamespace crossnamespace.Allowed
 }
 
 // Handle validates the request like an update of the control plane, and returns

@@ -5,6 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
@@ -15,7 +16,7 @@ import (
 // ValidateTemplate validates a template, like Validate. Templates are mutable,
 // as in the existing RKE2 provider. A warning describes the consequences of a
 // change.
-func ValidateTemplate(stored, object *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace bool) finding.List {
+func ValidateTemplate(stored, object *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace crossnamespace.Allowed) finding.List {
 	found := checkTemplate(object, crossNamespace)
 	if stored == nil {
 		return found
@@ -32,7 +33,7 @@ func ValidateTemplate(stored, object *controlplanev1.RKE2ControlPlaneTemplate, c
 // checkTemplate returns errors in settings as warnings: only ClusterClasses use the
 // template, their patches can change every value, and the control planes that are
 // created from the template are validated.
-func checkTemplate(t *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace bool) finding.List {
+func checkTemplate(t *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace crossnamespace.Allowed) finding.List {
 	template := field.NewPath("spec", "template")
 	l := finding.List{Errors: t.Spec.Template.ObjectMeta.Validate(template.Child("metadata"))}
 	l.WarnAboutKeys(keys.OfControlPlaneTemplate(t))

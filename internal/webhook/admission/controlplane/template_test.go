@@ -51,7 +51,7 @@ func TestValidateTemplate(t *testing.T) {
 		}(), want: want{Errors: []string{`spec.template.metadata.labels: Invalid value: "b c"`}}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			findingtest.Check(t, ValidateTemplate(c.stored, c.object, false), c.want)
+			findingtest.Check(t, ValidateTemplate(c.stored, c.object, nil), c.want)
 		})
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
@@ -15,8 +16,8 @@ import (
 var specPath = field.NewPath("spec")
 
 // Validate validates a control plane. stored is the object before an update, nil
-// for a new object. crossNamespace allows references to other namespaces.
-func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bool) finding.List {
+// for a new object. crossNamespace are the other namespaces that may be referenced.
+func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace crossnamespace.Allowed) finding.List {
 	found := check(object, crossNamespace)
 	if stored == nil {
 		changeOfMetadata(&found, &controlplanev1.RKE2ControlPlane{}, object)
@@ -34,7 +35,7 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 }
 
 // check validates a control plane independent of the update.
-func check(cp *controlplanev1.RKE2ControlPlane, crossNamespace bool) finding.List {
+func check(cp *controlplanev1.RKE2ControlPlane, crossNamespace crossnamespace.Allowed) finding.List {
 	common := settingsOf(&cp.Spec)
 	release, err := version.Parse(cp.Spec.Version)
 	l := common.check(specPath, release, reference.Policy{Namespace: cp.Namespace, CrossNamespace: crossNamespace})

@@ -9,6 +9,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/test/findingtest"
 )
 
@@ -124,20 +125,20 @@ func TestValidate(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			cp := valid(c.change)
-			findingtest.Check(t, Validate(nil, cp, false), c.want)
+			findingtest.Check(t, Validate(nil, cp, nil), c.want)
 			// What is refused to a new object is not refused to a stored one.
 			for _, w := range c.want.Errors {
 				c.want.Warnings = append(c.want.Warnings, "accepted because the stored object has the same error: "+w)
 			}
 			c.want.Errors = nil
-			findingtest.Check(t, Validate(cp, valid(c.change), false), c.want)
+			findingtest.Check(t, Validate(cp, valid(c.change), nil), c.want)
 		})
 	}
 }
 
 func TestOtherNamespacesAllowed(t *testing.T) {
 	cp := valid(func(cp *controlPlane) { cp.Spec.ServerConfig.AuditPolicySecret = elsewhere })
-	findingtest.Check(t, Validate(nil, cp, true), want{})
+	findingtest.Check(t, Validate(nil, cp, crossnamespace.All()), want{})
 }
 
 func TestRegistrationMethodMayChange(t *testing.T) {
@@ -145,5 +146,5 @@ func TestRegistrationMethodMayChange(t *testing.T) {
 		return func(cp *controlPlane) { cp.Spec.RegistrationMethod = m }
 	}
 	stored := valid(running("v1.35.3+rke2r1"), method(controlplanev1.RegistrationInternalFirst))
-	findingtest.Check(t, Validate(stored, valid(method(controlplanev1.RegistrationControlPlaneEndpoint)), false), want{})
+	findingtest.Check(t, Validate(stored, valid(method(controlplanev1.RegistrationControlPlaneEndpoint)), nil), want{})
 }

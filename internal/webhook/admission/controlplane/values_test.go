@@ -251,7 +251,7 @@ func TestValues(t *testing.T) {
 	for _, c := range values {
 		for want, texts := range map[string][]string{"accepted": c.accepted, "warning": c.warning, "refused": c.refused} {
 			for _, text := range texts {
-				found := Validate(nil, written(t, c.with, nested(c.path, text)), false)
+				found := Validate(nil, written(t, c.with, nested(c.path, text)), nil)
 				if got := outcome(t, found, "spec."+c.path); got != want {
 					t.Errorf("%s: %s with %q: %s, want %s: %v", c.path, text, c.with, got, want, found)
 				}
@@ -266,7 +266,7 @@ func TestStoredValuesStayUpdatable(t *testing.T) {
 			stored := written(t, c.with, nested(c.path, text))
 			changed := stored.DeepCopy()
 			replicas(5)(changed)
-			if found := Validate(stored, changed, false); outcome(t, found, "spec."+c.path) != "warning" {
+			if found := Validate(stored, changed, nil); outcome(t, found, "spec."+c.path) != "warning" {
 				t.Errorf("%s: %s: %v", c.path, text, found)
 			}
 		}
@@ -281,12 +281,12 @@ func TestFatalValuesOfExtraConfig(t *testing.T) {
 
 func TestStoredValueExcusesNoOther(t *testing.T) {
 	stored := written(t, "agentConfig: {nodeLabels: [kubernetes.io/role=a]}")
-	findingtest.Check(t, Validate(stored, stored, false), want{Warnings: []string{
+	findingtest.Check(t, Validate(stored, stored, nil), want{Warnings: []string{
 		"accepted because the stored object has the same error: spec.agentConfig.nodeLabels[0]",
 	}})
 	more := stored.DeepCopy()
 	more.Spec.AgentConfig.NodeLabels = []string{"kubernetes.io/b=c", "kubernetes.io/role=a"}
-	findingtest.Check(t, Validate(stored, more, false), want{
+	findingtest.Check(t, Validate(stored, more, nil), want{
 		Errors:   []string{`spec.agentConfig.nodeLabels[0]: Invalid value: "kubernetes.io/b=c": the kubelet does not start`},
 		Warnings: []string{"accepted because the stored object has the same error: spec.agentConfig.nodeLabels[1]"},
 	})
@@ -307,9 +307,9 @@ func TestValuesInOtherKinds(t *testing.T) {
 		configTemplate, controlPlaneTemplate := &bootstrapv1.RKE2ConfigTemplate{}, &controlplanev1.RKE2ControlPlaneTemplate{}
 		configTemplate.Spec.Template.Spec, controlPlaneTemplate.Spec.Template.Spec.RKE2ConfigSpec = settings, settings
 		got := [3]string{
-			outcome(t, bootstrap.Config(nil, &bootstrapv1.RKE2Config{Spec: settings}, false), c.path),
-			outcome(t, bootstrap.Template(nil, configTemplate, false), c.path),
-			outcome(t, ValidateTemplate(nil, controlPlaneTemplate, false), c.path),
+			outcome(t, bootstrap.Config(nil, &bootstrapv1.RKE2Config{Spec: settings}, nil), c.path),
+			outcome(t, bootstrap.Template(nil, configTemplate, nil), c.path),
+			outcome(t, ValidateTemplate(nil, controlPlaneTemplate, nil), c.path),
 		}
 		if want := [3]string{c.config, c.configTemplate, c.controlPlaneTemplate}; got != want {
 			t.Errorf("%s: %s: got %v, want %v", c.path, c.value, got, want)
@@ -322,7 +322,7 @@ func TestFindingsContainNoPasswords(t *testing.T) {
 		`agentConfig: {install: {scriptURL: "https://u:hunter2@a b"}, kubelet: {extraArgs: [--token hunter2, a=hunter2 --b], extraEnv: {a b: hunter2}}}`,
 		`agentConfig: {extraConfig: {node-ip: {a: hunter2}, etcd-extra-env+: [=hunter2, A hunter2]}}`,
 		`serverConfig: {etcd: {customConfig: {extraArgs: [a hunter2]}, backupConfig: {s3: {enforceSslVerify: true, endpoint: "u:hunter2@a"}}}}`,
-	), false)
+	), nil)
 	text := found.Errors.ToAggregate().Error() + strings.Join(found.Warnings, "\n")
 	if len(found.Errors) != 5 || len(found.Warnings) != 4 || strings.Contains(text, "hunter2") {
 		t.Error(text)

@@ -82,7 +82,7 @@ func TestChangeOfVersion(t *testing.T) {
 			stored := valid(append(c.stored, asked(c.from))...)
 			object := stored.DeepCopy()
 			object.Spec.Version = c.to
-			findingtest.Check(t, Validate(stored, object, false), c.want)
+			findingtest.Check(t, Validate(stored, object, nil), c.want)
 		})
 	}
 }

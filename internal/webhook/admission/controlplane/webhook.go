@@ -6,6 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 	"github.com/drover-project/drover/internal/webhook/admission/serve"
@@ -18,7 +19,7 @@ import (
 // +kubebuilder:webhook:verbs=create;update,path=/validate-controlplane-cluster-x-k8s-io-v1beta2-rke2controlplanetemplate,mutating=false,failurePolicy=fail,matchPolicy=Equivalent,groups=controlplane.cluster.x-k8s.io,resources=rke2controlplanetemplates,versions=v1beta2,name=validation.rke2controlplanetemplate.controlplane.cluster.x-k8s.io,sideEffects=None,admissionReviewVersions=v1
 
 // SetupWithManager registers the webhooks of both kinds and of the scale subresource.
-func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
+func SetupWithManager(mgr ctrl.Manager, crossNamespace crossnamespace.Allowed) error {
 	err := serve.Register(mgr, serve.Kind[*controlplanev1.RKE2ControlPlane]{
 		Empty:   func() *controlplanev1.RKE2ControlPlane { return &controlplanev1.RKE2ControlPlane{} },
 		Default: func(cp *controlplanev1.RKE2ControlPlane) { Default(&cp.Spec) },

@@ -1,5 +1,5 @@
 // Package reference contains the rules for references to Secrets and ConfigMaps:
-// the names must be valid, and the objects must be in the same namespace.
+// the names must be valid, and the objects must be in an allowed namespace.
 package reference
 
 import (
@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/crossnamespace"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
@@ -19,16 +20,13 @@ const (
 	ConfigMap = "ConfigMap"
 )
 
-// flag allows references to other namespaces.
-const flag = "--allow-cross-namespace-references"
-
 // Policy configures which references are allowed.
 type Policy struct {
 	// Namespace is the namespace of the object, and the default namespace of its
 	// references.
 	Namespace string
-	// CrossNamespace allows references to other namespaces.
-	CrossNamespace bool
+	// CrossNamespace are the other namespaces that may be referenced.
+	CrossNamespace crossnamespace.Allowed
 	// Template makes every error a warning: patches of a ClusterClass can change the
 	// references, and the Cluster can be in another namespace than the template.
 	Template bool
@@ -88,8 +86,8 @@ func (p Policy) check(l *finding.List, path *field.Path, kind, name, namespace s
 		p.refuse(l, field.Invalid(at, namespace, "the name is invalid for a namespace: "+strings.Join(faults, "; ")))
 		return
 	}
-	if !p.CrossNamespace {
+	if _, allowed := p.CrossNamespace.Resolve(p.Namespace, namespace); !allowed {
 		p.refuse(l, field.Invalid(at, namespace, "references to a "+kind+" in another namespace are not allowed, because users could read objects without permission: "+
-			"copy the "+kind+" to namespace "+p.Namespace+" and remove this field, or start the managers with "+flag))
+			"copy the "+kind+" to namespace "+p.Namespace+" and remove this field, or "+p.CrossNamespace.Remedy(namespace)))
 	}
 }

@@ -18,7 +18,7 @@ func TestAdmissionAcceptsEveryMistake(t *testing.T) {
 			manifest := harness.Spec{Name: "test", Servers: 1, MaxSurge: 1, Version: harness.VersionOld}.PlaneObject().(*unstructured.Unstructured).Object
 			stored := defaultedPlane(t, manifest)
 			m.AddTo(manifest["spec"].(harness.Fields))
-			if refusals := controlplane.Validate(stored, defaultedPlane(t, manifest), false).Errors; len(refusals) > 0 {
+			if refusals := controlplane.Validate(stored, defaultedPlane(t, manifest), nil).Errors; len(refusals) > 0 {
 				t.Error(refusals.ToAggregate())
 			}
 		})
