@@ -14,5 +14,7 @@ func (s *settings) addWebhooksTo(f *pflag.FlagSet) {
 	f.StringVar(&s.webhooks.SecretNamespace, "webhook-cert-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of --webhook-cert-secret and --webhook-service. Defaults to the environment variable POD_NAMESPACE.")
 	f.StringVar(&s.webhooks.Service, "webhook-service", "", "Service of the webhooks, for which the certificate is issued.")
 	f.BoolVar(&s.extension, "runtime-extension", false,
-		"Serve Cluster API's in-place hooks for the workers of MachineDeployments on the port of the webhooks. Cluster API calls the hooks only if an ExtensionConfig registers the manager (docs/operate/in-place-workers.md). The manifests set this flag. Ignored if --webhook-port is 0.")
+		"Serve Cluster API's in-place hooks for the workers of MachineDeployments on the port of the webhooks. Cluster API calls the hooks only if an ExtensionConfig registers the manager (docs/operate/in-place-workers.md). The manifests set this flag, and a later --runtime-extension=false turns the hooks off. Ignored if --webhook-port is 0.")
+	f.StringVar(&s.webhooks.ExtensionClientCA, "runtime-extension-client-ca-file", "",
+		"File with CA certificates in PEM. The hooks of --runtime-extension answer only callers with a client certificate of one of these CAs. Admission and conversion need no certificate. If empty, the hooks answer every caller (docs/multi-tenancy.md#protect-the-runtime-extension).")
 }

@@ -3,6 +3,7 @@ package manager
 import (
 	"crypto/tls"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
@@ -32,6 +33,9 @@ type Webhooks struct {
 	Secret, SecretNamespace, Service string
 	// CrossNamespaceReferences are the other namespaces in which specs may reference Secrets and ConfigMaps.
 	CrossNamespaceReferences crossnamespace.Allowed
+	// ExtensionClientCA is the file with the CAs of the runtime extension's callers.
+	// If empty, the extension answers every caller.
+	ExtensionClientCA string
 }
 
 // Names of the webhook configurations in the released manifests.
@@ -49,6 +53,9 @@ func (o Options) webhookServer(config *rest.Config, scheme *runtime.Scheme) (web
 		return nil, nil
 	}
 	serve := webhook.Options{Port: w.Port, CertDir: w.CertDir, TLSOpts: w.TLS}
+	if w.ExtensionClientCA != "" {
+		serve.TLSOpts = append(slices.Clone(w.TLS), extension.RequestClientCertificate)
+	}
 	if w.Secret == "" {
 		return webhook.NewServer(serve), nil
 	}
@@ -95,7 +102,10 @@ func addWebhooks(mgr ctrl.Manager, o Options) error {
 		return fmt.Errorf("failed to serve admission: %w", err)
 	}
 	if o.RuntimeExtension {
-		hooks := &extension.Extension{Namespace: o.Namespace, WatchFilter: o.WatchFilter, Settings: o.bootstrapData(), Timeouts: o.Timeouts, UserAgent: userAgent}
+		hooks := &extension.Extension{
+			Namespace: o.Namespace, WatchFilter: o.WatchFilter, Settings: o.bootstrapData(), Timeouts: o.Timeouts, UserAgent: userAgent,
+			ClientCAFile: o.Webhooks.ExtensionClientCA,
+		}
 		if err := hooks.SetupWithManager(mgr); err != nil {
 			return fmt.Errorf("failed to serve the runtime extension: %w", err)
 		}

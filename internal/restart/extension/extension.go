@@ -6,8 +6,8 @@
 // MachineDeployment back.
 //
 // Every replica of the manager answers, not only the leader. So the hooks read without a cache, connect to workload
-// clusters themselves, and write with optimistic locks. The hooks do not authenticate their caller. So UpdateMachine
-// takes only the name of the Machine from a request, and acts only if Cluster API has marked that Machine.
+// clusters themselves, and write with optimistic locks. Without a client CA, the hooks do not authenticate their caller.
+// So UpdateMachine takes only the name of the Machine from a request, and acts only if Cluster API has marked that Machine.
 package extension
 
 import (
@@ -35,6 +35,9 @@ type Extension struct {
 	// Timeouts limit the requests to workload clusters, and UserAgent identifies these requests.
 	Timeouts  workload.Timeouts
 	UserAgent string
+	// ClientCAFile contains the CAs of the callers, in PEM. Empty means that the hooks answer every caller. The webhook
+	// server needs the option RequestClientCertificate.
+	ClientCAFile string
 	// Now is the clock. Nil means the wall clock.
 	Now func() time.Time
 
@@ -47,6 +50,11 @@ type Extension struct {
 
 // SetupWithManager adds the hooks to the manager's webhook server, and the controller that records the states of hosts.
 func (e *Extension) SetupWithManager(mgr ctrl.Manager) error {
+	if e.ClientCAFile != "" {
+		if _, err := e.clientCAs(); err != nil {
+			return err
+		}
+	}
 	var err error
 	e.live, err = client.New(mgr.GetConfig(), client.Options{HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {

@@ -27,7 +27,7 @@ const (
 func (e *Extension) register(server webhook.Server) {
 	discovered := hooksv1.DiscoveryResponse{CommonResponse: success("")}
 	add := func(hook, name string, handler http.Handler) {
-		server.Register(path(hook, name), handler)
+		server.Register(path(hook, name), e.guarded(handler))
 		discovered.Handlers = append(discovered.Handlers, hooksv1.ExtensionHandler{
 			Name:           name,
 			RequestHook:    hooksv1.GroupVersionHook{APIVersion: hooksv1.GroupVersion.String(), Hook: hook},
@@ -38,9 +38,9 @@ func (e *Extension) register(server webhook.Server) {
 	}
 	add("CanUpdateMachineSet", "can-update-machine-set", serve(e.Timeouts, e.canUpdateMachineSet))
 	add("UpdateMachine", "update-machine", serve(e.Timeouts, e.updateMachine))
-	server.Register(path("Discovery", ""), serve(e.Timeouts, func(context.Context, *hooksv1.DiscoveryRequest) hooksv1.DiscoveryResponse {
+	server.Register(path("Discovery", ""), e.guarded(serve(e.Timeouts, func(context.Context, *hooksv1.DiscoveryRequest) hooksv1.DiscoveryResponse {
 		return discovered
-	}))
+	})))
 }
 
 func path(hook, name string) string {
