@@ -20,12 +20,16 @@ const webhookPatience = 30 * time.Second
 func doctorHelp() string {
 	return help(`Verify the installation of Drover in the management cluster. The command changes nothing: it reads,
 and creates two templates in a dry run, in the namespace of -n. Versions come from the tags of the
-images, and Deployments are found by the labels of clusterctl.`, termList("Checks", doctor.Terms()), exitCodes(map[int]string{
-		0:           "No check is blocked or unknown. There may be warnings.",
-		exitFailure: "The command has failed.",
-		exitBlocked: "The installation has a fault.",
-		exitUnknown: "No fault is found, but a check is unknown, for example without a permission.",
-	}))
+images, and Deployments are found by the labels of clusterctl.
+
+A second table lists what is open if teams share the management cluster. Those checks do not change
+the exit code. In JSON, they have their own result below the key sharing.`,
+		termList("Checks", doctor.Terms()), termList("Checks for sharing", doctor.SharingTerms()), exitCodes(map[int]string{
+			0:           "No check is blocked or unknown. There may be warnings.",
+			exitFailure: "The command has failed.",
+			exitBlocked: "The installation has a fault.",
+			exitUnknown: "No fault is found, but a check is unknown, for example without a permission.",
+		}))
 }
 
 func doctorCommand() *cobra.Command {

@@ -62,13 +62,19 @@ func (w *fixture) doctor(t *testing.T) {
 			d.Plugin, d.Patience = "v1.0.3", 0
 			report, err := d.Examine(t.Context())
 			g.Expect(err).NotTo(HaveOccurred())
-			found := report.Checks[slices.IndexFunc(report.Checks, func(c check.Check) bool { return c.Name == name })]
+			checks := slices.Concat(report.Checks, report.Sharing.Checks)
+			found := checks[slices.IndexFunc(checks, func(c check.Check) bool { return c.Name == name })]
 			g.Expect(found.Result).To(Equal(want), report.Text())
 			g.Expect(fmt.Sprint(found.Findings)).To(ContainSubstring(text))
 		}, time.Minute, 50*time.Millisecond).Should(Succeed())
 	}
 	finds("managers", check.Unknown, "you may not list Deployments")
+	finds("cloud-role", check.Unknown, "you may not list Deployments")
+	finds("user-roles", check.Unknown, "you may not list ClusterRoles")
+	finds("kubeconfig", check.Unknown, "you may not get ValidatingAdmissionPolicies")
 	w.grant("doctor", documentedRules(t, "doctor")...)
+	finds("user-roles", check.Passed, "no rights")
+	finds("kubeconfig", check.Warning, "kubeconfigPolicy.enabled")
 	finds("cluster-api", check.Blocked, "no Deployment")
 	finds("crds", check.Blocked, "not from Drover")
 	finds("webhooks", check.Blocked, "no webhook of Drover validates rke2controlplanes")

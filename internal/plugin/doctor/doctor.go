@@ -40,11 +40,14 @@ type installation struct {
 	unread    error
 }
 
-// checks are in the order of the output. Each returns at least one finding.
-var checks = []struct {
+// examination is one check. examine returns at least one finding.
+type examination struct {
 	explain.Term
 	examine func(*installation, context.Context) []check.Finding
-}{
+}
+
+// checks are in the order of the output.
+var checks = []examination{
 	{explain.Term{Name: "kubernetes", Meaning: "The management cluster has a supported version."}, (*installation).kubernetes},
 	{explain.Term{Name: "cluster-api", Meaning: "Cluster API is available, and has a supported version."}, (*installation).clusterAPI},
 	{explain.Term{Name: "managers", Meaning: "Both managers of Drover are available, and have the same image."}, (*installation).managers},
@@ -55,19 +58,31 @@ var checks = []struct {
 	{explain.Term{Name: "permissions", Meaning: "The providers of Metal3 and k0smotron have the permissions that their own roles lack."}, (*installation).permissions},
 }
 
-// Terms returns the names of the checks with their meanings.
-func Terms() []explain.Term {
+// Terms returns the names of the checks of the installation with their meanings.
+func Terms() []explain.Term { return termsOf(checks) }
+
+// SharingTerms returns the names of the checks in Report.Sharing with their meanings.
+func SharingTerms() []explain.Term { return termsOf(sharingChecks) }
+
+func termsOf(list []examination) []explain.Term {
 	var out []explain.Term
-	for _, c := range checks {
+	for _, c := range list {
 		out = append(out, c.Term)
 	}
 	return out
 }
 
-// Report is the outcome of all checks.
-type Report struct {
+// Outcome is a list of checks with their worst result.
+type Outcome struct {
 	Result check.Result  `json:"result"`
 	Checks []check.Check `json:"checks"`
+}
+
+// Report says whether the installation works.
+type Report struct {
+	Outcome
+	// Sharing says what is open between teams. The defaults are no fault, so Sharing does not count for Result.
+	Sharing Outcome `json:"sharing"`
 }
 
 // Examine runs all checks. The error means that the API server does not respond.
@@ -78,31 +93,49 @@ func (d Doctor) Examine(ctx context.Context) (Report, error) {
 		return Report{}, fmt.Errorf("failed to list Deployments: %w", err)
 	}
 	i := &installation{Doctor: d, providers: list.Items, unread: err}
-	var report Report
-	for _, c := range checks {
-		result := check.NewCheck(check.Name(c.Name), c.examine(i, ctx))
-		report.Checks = append(report.Checks, result)
-		report.Result = check.Worse(report.Result, result.Result)
-	}
+	report := Report{Outcome: i.run(ctx, checks), Sharing: i.run(ctx, sharingChecks)}
 	return report, ctx.Err()
 }
 
-// Text returns the answer, and a table with all checks.
-func (r Report) Text() string {
+func (i *installation) run(ctx context.Context, list []examination) Outcome {
+	var out Outcome
+	for _, c := range list {
+		result := check.NewCheck(check.Name(c.Name), c.examine(i, ctx))
+		out.Checks = append(out.Checks, result)
+		out.Result = check.Worse(out.Result, result.Result)
+	}
+	return out
+}
+
+// worst returns the names of the checks with the worst result.
+func (o Outcome) worst() string {
 	var names []string
-	for _, c := range r.Checks {
-		if c.Result == r.Result {
+	for _, c := range o.Checks {
+		if c.Result == o.Result {
 			names = append(names, string(c.Name))
 		}
 	}
-	list := strings.Join(names, ", ")
+	return strings.Join(names, ", ")
+}
+
+// Text returns the answer and a table with all checks, for the installation and for sharing.
+func (r Report) Text() string {
+	list := r.worst()
 	headline := map[check.Result]string{
 		check.Passed:  "The installation works. Nothing needs you.",
 		check.Warning: "The installation works, with a warning about: " + list + ".",
 		check.Unknown: "No fault is found, but not checked: " + list + ".",
 		check.Blocked: "Needs you: the installation has a fault: " + list + ".",
 	}[r.Result]
-	return explain.FirstThatFits(headline) + "\n\n" + check.Rows(r.Checks)
+	sharing := "If teams share this management cluster, " + map[check.Result]string{
+		check.Passed:  "no check finds anything to close.",
+		check.Warning: "close " + r.Sharing.worst() + ".",
+		check.Unknown: "also check " + r.Sharing.worst() + ".",
+	}[r.Sharing.Result]
+	if r.Sharing.Result != check.Passed {
+		sharing += "\nSee " + model.Manual + "multi-tenancy.md"
+	}
+	return explain.FirstThatFits(headline) + "\n\n" + check.Rows(r.Checks) + "\n" + sharing + "\n\n" + check.Rows(r.Sharing.Checks)
 }
 
 // withProvider returns the Deployments whose label of clusterctl matches.

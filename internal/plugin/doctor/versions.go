@@ -147,11 +147,13 @@ func unavailable(d appsv1.Deployment) []check.Finding {
 	}
 }
 
-// imageOf returns the image of the container that clusterctl's contract calls manager.
-func imageOf(d appsv1.Deployment) string {
+// managerOf returns the container that clusterctl's contract calls manager.
+func managerOf(d appsv1.Deployment) corev1.Container {
 	containers := d.Spec.Template.Spec.Containers
-	return containers[max(0, slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == "manager" }))].Image
+	return containers[max(0, slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == "manager" }))]
 }
+
+func imageOf(d appsv1.Deployment) string { return managerOf(d).Image }
 
 // releaseOf returns the tag of an image, and its version. The version is nil if the tag is none.
 func releaseOf(d appsv1.Deployment) (string, *version.Version) {
