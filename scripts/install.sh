@@ -61,6 +61,12 @@ limit=$(sed -n 's/^--max-concurrent-rollouts=//p' <<<"$flags" | tail -n 1)
 soak=$(sed -n 's/^--wave-soak-time=//p' <<<"$flags" | tail -n 1)
 [[ ${soak:-0} == 0 || -n ${DROVER_WAVE_SOAK_TIME-} ]] ||
 	refuse "Drover runs with --wave-soak-time=$soak. Set DROVER_WAVE_SOAK_TIME=$soak to keep the waves, or 0 to remove the waves."
+fleet=$(sed -n 's/^--fleet-label=//p' <<<"$flags" | tail -n 1)
+[[ -z $fleet || -n ${DROVER_FLEET_LABEL+set} ]] ||
+	refuse "Drover runs with --fleet-label=$fleet. Set DROVER_FLEET_LABEL=$fleet to keep the fleets, or DROVER_FLEET_LABEL= for one fleet."
+separate=$(kube get clusterroles -l "$providers,rbac.authorization.k8s.io/aggregate-to-edit=false" -o name)
+[[ -z $separate || -n ${DROVER_AGGREGATE_ROLES-} ]] ||
+	refuse "The roles view, edit and admin have no rights from Drover. Set DROVER_AGGREGATE_ROLES=false to keep that, or true to add the rights."
 
 # The apply below would remove a flag that you have added, such as --watch-filter. Other errors show in that apply.
 if [[ -n $managers && ${OVERWRITE-} != true ]]; then
@@ -68,7 +74,7 @@ if [[ -n $managers && ${OVERWRITE-} != true ]]; then
 	[[ $trial != *"Please review"* ]] || refuse "${trial%%Please review*}" \
 		"These fields were set by hand or by another tool. To replace the fields, run the command again with OVERWRITE=true."
 	# Flags from another `kubectl apply --server-side`, such as --namespace, cause no conflict.
-	lost=$(grep -vxFf <(sed -n 's/^ *- --/--/p' "$manifest") <<<"$flags" | grep -v -e '^--max-concurrent-rollouts=' -e '^--wave-soak-time=' || true)
+	lost=$(grep -vxFf <(sed -n 's/^ *- --/--/p' "$manifest") <<<"$flags" | grep -v -e '^--max-concurrent-rollouts=' -e '^--wave-soak-time=' -e '^--fleet-label=' || true)
 	[[ -z $lost ]] || refuse "The managers have flags that this installation would remove:" "$lost" \
 		"Upgrade in the way that you have installed. To remove the flags, run the command again with OVERWRITE=true."
 fi

@@ -24,8 +24,10 @@ check_settings() {
 		fail "DROVER_MAX_CONCURRENT_ROLLOUTS is not a number of control planes. 0 means no limit."
 	[[ ${DROVER_WAVE_SOAK_TIME-} =~ ^(0|([0-9]{1,4}[dw]|[0-9]{1,5}[hms]){1,4}|)$ ]] ||
 		fail "DROVER_WAVE_SOAK_TIME is not a duration such as 1d, 1h or 30m. 0 means no waves."
+	[[ ${DROVER_FLEET_LABEL-} =~ ^(([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?)?$ ]] ||
+		fail "DROVER_FLEET_LABEL is not the key of a label, such as example.com/fleet. An empty value means one fleet."
 	local switch
-	for switch in INSECURE_REGISTRY OVERWRITE; do
+	for switch in INSECURE_REGISTRY OVERWRITE DROVER_AGGREGATE_ROLES; do
 		[[ ${!switch-} =~ ^(true|false|)$ ]] || fail "$switch must be true or false."
 	done
 }
@@ -53,10 +55,13 @@ check_build_settings() {
 	[[ $epoch =~ ^[0-9]+$ ]] || fail "SOURCE_DATE_EPOCH is not a number of seconds."
 }
 
-# with_limit copies standard input, and makes the limit of rollouts and the soak time the defaults of their variables.
-with_limit() {
-	local limit=${DROVER_MAX_CONCURRENT_ROLLOUTS-} soak=${DROVER_WAVE_SOAK_TIME-}
-	sed -e "${limit:+s/\(DROVER_MAX_CONCURRENT_ROLLOUTS:=\)[0-9]*/\1$limit/}" -e "${soak:+s/\(DROVER_WAVE_SOAK_TIME:=\)[0-9]*/\1$soak/}"
+# with_settings copies standard input, and makes the settings the defaults of their variables. The variable for the roles
+# is not in config, because kustomize would remove the quotes that keep the value of a label a string.
+with_settings() {
+	local limit=${DROVER_MAX_CONCURRENT_ROLLOUTS-} soak=${DROVER_WAVE_SOAK_TIME-} fleet=${DROVER_FLEET_LABEL-}
+	sed -e "${limit:+s/\(DROVER_MAX_CONCURRENT_ROLLOUTS:=\)[0-9]*/\1$limit/}" -e "${soak:+s/\(DROVER_WAVE_SOAK_TIME:=\)[0-9]*/\1$soak/}" \
+		-e "${fleet:+s|\(DROVER_FLEET_LABEL:=\) |\1$fleet|}" \
+		-e "s|^\( *rbac.authorization.k8s.io/aggregate-to-[a-z]*: \"\)true|\1\${DROVER_AGGREGATE_ROLES:=${DROVER_AGGREGATE_ROLES:-true}}|"
 }
 
 # components FOLDER writes the components of both providers, and drover.yaml.
@@ -76,7 +81,7 @@ components() {
 					--patch '[{"op": "add", "path": "/spec/template/spec/imagePullSecrets", "value": [{"name": "'"$PULL_SECRET"'"}]}]'
 			fi
 			"$root/bin/kustomize" build .
-		) | with_limit >"$1/$provider-components.yaml"
+		) | with_settings >"$1/$provider-components.yaml"
 	done
 	{ cat "$1/bootstrap-components.yaml" && echo --- && cat "$1/control-plane-components.yaml"; } | "$tool" defaults >"$1/drover.yaml"
 }
@@ -86,7 +91,8 @@ manifests() {
 	mkdir "$work/release"
 	components "$work/release"
 	"$root/bin/kustomize" build config/monitoring >"$work/release/drover-monitoring.yaml"
-	"$tool" chart "$VERSION" config/chart "$work/release" "$work/release/drover.yaml" "$work/release/drover-monitoring.yaml"
+	"$tool" chart "$VERSION" config/chart "$work/release" "$work/release/drover.yaml" "$work/release/drover-monitoring.yaml" \
+		config/kubeconfig-policy/kubeconfig-policy.yaml
 	install -m 644 metadata.yaml templates/*.yaml "$work/release/"
 }
 

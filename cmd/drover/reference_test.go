@@ -23,7 +23,7 @@ Drover runs as two managers of the same binary: the bootstrap provider and the c
 
 ## Variables
 
-clusterctl reads these variables from its configuration or from the environment. %s has the defaults.
+clusterctl reads these variables from its configuration or from the environment. %s has the defaults. The variable %s sets no flag, but the [rights of users](../../SECURITY.md#what-users-get).
 
 %s
 ## Flags
@@ -41,7 +41,7 @@ func TestReference(t *testing.T) {
 		f.Hidden = f.Hidden || isOfTheTest
 	})
 	pages.Generated(t, "../../docs/reference/flags.md",
-		fmt.Sprintf(flagsPage, "`drover.yaml`", variableTable(t, flags), "`drover --help`", pages.FlagTable(t, flags)))
+		fmt.Sprintf(flagsPage, "`drover.yaml`", "`DROVER_AGGREGATE_ROLES`", variableTable(t, flags), "`drover --help`", pages.FlagTable(t, flags)))
 }
 
 var (
@@ -65,7 +65,10 @@ func variableTable(t *testing.T, flags *pflag.FlagSet) string {
 			if gate != "" {
 				meaning = fmt.Sprintf("The feature gate %q, as in Cluster API", gate)
 			}
-			table += fmt.Sprintf("| `%s` | `%s` | `--%s` | %s | %s. |\n", variable, value, name, provider, pages.Markdown(meaning))
+			if value = strings.TrimSpace(value); value != "" {
+				value = "`" + value + "`"
+			}
+			table += fmt.Sprintf("| `%s` | %s | `--%s` | %s | %s. |\n", variable, value, name, provider, pages.Markdown(meaning))
 		}
 	}
 	deployment := &appsv1.Deployment{}

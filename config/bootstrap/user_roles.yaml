@@ -1,4 +1,5 @@
 # Permissions for the default roles of Kubernetes: view can read the kinds, edit and admin can also change them.
+# In the components of a release, the value of these labels is the variable DROVER_AGGREGATE_ROLES (scripts/release.sh).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -21,6 +21,29 @@ maxConcurrentRollouts: null
 # How long all earlier waves must have been healthy before a wave begins, such as 1h. 0 means no waves.
 # If the installed manager has waves, Helm refuses to continue without this value.
 waveSoakTime: null
+# Key of the label that groups Namespaces into fleets, each with its own waves and rollout slots. "" means one fleet.
+# If the installed manager has fleets, Helm refuses to continue without this value.
+fleetLabel: null
+
+# The values from here to networkPolicy are explained in docs/multi-tenancy.md.
+# Whether the roles view, edit and admin of Kubernetes get rights for Drover's kinds. The default is true.
+# If the installed roles have false, Helm refuses to continue without this value.
+aggregateRoles: null
+
+kubeconfigPolicy:
+  # Only managers and administrators may create or change a Secret whose name ends with -kubeconfig.
+  enabled: false
+
+runtimeExtension:
+  # A ConfigMap in rke2-control-plane-system with the key ca.crt. The hooks then need a client certificate of that CA.
+  clientCAConfigMap: ""
+
+networkPolicy:
+  # Only API servers and Cluster API reach the port of the webhooks and of the runtime extension.
+  enabled: false
+  # Where the calls of the API servers come from, as peers of a NetworkPolicy, such as [{ipBlock: {cidr: 10.0.0.0/28}}].
+  apiServers: []
+  clusterAPINamespace: capi-system
 
 # More flags for both managers, such as [--v=2]. They take precedence over the flags of the manifests.
 # The name of a flag is checked only when the manager starts. docs/reference/flags.md lists all flags.

@@ -20,3 +20,7 @@
 - op: add
   path: /spec/template/spec/containers/0/args/-
   value: --wave-soak-time=${DROVER_WAVE_SOAK_TIME:=0}
+# For clusterctl, an empty default is no default. YAML drops the space.
+- op: add
+  path: /spec/template/spec/containers/0/args/-
+  value: --fleet-label=${DROVER_FLEET_LABEL:= }

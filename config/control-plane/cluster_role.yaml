@@ -130,6 +130,14 @@ rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources: [rke2controlplanes]
   verbs: [get]
+# A label of the Namespace names the fleet of a control plane (--fleet-label).
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get, list, watch]
+# No request has this verb. The policy in config/kubeconfig-policy asks for it.
+- apiGroups: [cluster.x-k8s.io]
+  resources: [clusters]
+  verbs: [write-kubeconfig]
 # The API server authorizes requests to the diagnostics endpoint.
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]

@@ -20,6 +20,7 @@ resources:
 - cluster_role_binding.yaml
 - infrastructure_roles.yaml
 - user_roles.yaml
+- team_roles.yaml
 patches:
 # In a kustomization with both providers, kustomize can't tell which Service converts a kind.
 - target:

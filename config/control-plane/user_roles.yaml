@@ -1,4 +1,5 @@
 # Permissions for the default roles of Kubernetes: view can read the kinds, edit and admin can also change them.
+# In the components of a release, the value of these labels is the variable DROVER_AGGREGATE_ROLES (scripts/release.sh).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -19,5 +20,17 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
-  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2restores, rke2rotations, rke2snapshots]
+  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2snapshots]
+  verbs: [create, patch, update, delete, deletecollection]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: restore
+  labels:
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+- apiGroups: [controlplane.cluster.x-k8s.io]
+  resources: [rke2restores, rke2rotations]
   verbs: [create, patch, update, delete, deletecollection]

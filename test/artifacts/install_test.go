@@ -102,6 +102,12 @@ func TestMakeInstall(t *testing.T) {
 	r.refuses(t, "Set DROVER_WAVE_SOAK_TIME=1h30m", "install", "OVERWRITE=true")
 	r.make(t, "install", "DROVER_WAVE_SOAK_TIME=0")
 
+	r.make(t, "install", "DROVER_FLEET_LABEL=example.com/fleet", "DROVER_AGGREGATE_ROLES=false")
+	g.Expect(kubectl(deployments + "..args}")).To(ContainSubstring(`"--fleet-label=example.com/fleet"`))
+	r.refuses(t, "Set DROVER_FLEET_LABEL=example.com/fleet", "install", "DROVER_AGGREGATE_ROLES=false", "OVERWRITE=true")
+	r.refuses(t, "Set DROVER_AGGREGATE_ROLES=false", "install", "DROVER_FLEET_LABEL=", "OVERWRITE=true")
+	r.make(t, "install", "DROVER_FLEET_LABEL=", "DROVER_AGGREGATE_ROLES=true")
+
 	kubectl(`-n rke2-bootstrap-system patch deployment rke2-bootstrap-controller-manager --type=json ` +
 		`-p [{"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"--watch-filter=mine"}]`)
 	r.refuses(t, "OVERWRITE=true", "install")

@@ -107,6 +107,8 @@ func TestBadSettings(t *testing.T) {
 
 		"DROVER_MAX_CONCURRENT_ROLLOUTS=-1": "not a number of control planes",
 		"DROVER_WAVE_SOAK_TIME=60":          "not a duration",
+		"DROVER_FLEET_LABEL=fleet=a":        "not the key of a label",
+		"DROVER_AGGREGATE_ROLES=no":         "true or false",
 	} {
 		for _, target := range []string{"manifests", "push", "install"} {
 			g.Expect(r.refuses(t, message, target, good, setting)).NotTo(ContainSubstring("me:secret"))

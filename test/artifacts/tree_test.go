@@ -70,7 +70,7 @@ func (r tree) run(t *testing.T, args []string) (string, error) {
 	cmd.Dir = r.folder
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
-		return slices.Contains(strings.Fields("MAKEFLAGS MAKELEVEL IMAGE PLATFORMS RELEASE_FLAGS PULL_SECRET INSECURE_REGISTRY OVERWRITE DROVER_MAX_CONCURRENT_ROLLOUTS DROVER_WAVE_SOAK_TIME SOURCE_DATE_EPOCH"), name)
+		return slices.Contains(strings.Fields("MAKEFLAGS MAKELEVEL IMAGE PLATFORMS RELEASE_FLAGS PULL_SECRET INSECURE_REGISTRY OVERWRITE DROVER_MAX_CONCURRENT_ROLLOUTS DROVER_WAVE_SOAK_TIME DROVER_FLEET_LABEL DROVER_AGGREGATE_ROLES SOURCE_DATE_EPOCH"), name)
 	})
 	// No test sees the cluster or the credentials of the user.
 	cmd.Env = slices.Concat(cmd.Env, []string{"KUBECONFIG=" + os.DevNull, "DOCKER_CONFIG=" + t.TempDir(), "HOME=" + t.TempDir()}, goFolders(t), r.environment)

@@ -116,6 +116,7 @@ var unusedHere = map[string]string{
 	"controlplane.cluster.x-k8s.io/rke2snapshots delete":            "scheduled snapshots are deleted with their files",
 	"controlplane.cluster.x-k8s.io/rke2snapshots/status patch":      "the file of a snapshot is reported",
 	"cluster.x-k8s.io/machines create":                              "server-side apply is a patch, and creates when it may",
+	"cluster.x-k8s.io/clusters write-kubeconfig":                    "only the policy for kubeconfigs asks for the verb",
 	"events.k8s.io/events patch":                                    "events that repeat are counted",
 	"cluster.x-k8s.io/machinesets patch":                            "workers scale while a version waits",
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -61,7 +62,7 @@ func TestChartInstalls(t *testing.T) {
 	ran, steps := 0, []struct {
 		name string
 		run  func(*testing.T)
-	}{{"upgrade", u.upgrades}, {"reinstall", u.reinstalls}, {"adopt", u.adopts}}
+	}{{"upgrade", u.upgrades}, {"reinstall", u.reinstalls}, {"adopt", u.adopts}, {"lock down", u.locksDown}}
 	for _, step := range steps {
 		if !t.Run(step.name, func(t *testing.T) { ran++; step.run(t) }) {
 			return
@@ -187,4 +188,34 @@ func (u helmUser) adopts(t *testing.T) {
 	NewWithT(t).Expect(u.hasOtherCRDs(t)).To(BeTrue())
 	u.run(t, typed(readConverted))
 	u.uninstalls(t)
+}
+
+// locksDown follows multi-tenancy.md with Helm and without.
+func (u helmUser) locksDown(t *testing.T) {
+	g, page := NewWithT(t), readPage(t, "multi-tenancy.md")
+	u.installsPlugin(t)
+	// The site has no Deployment of Cluster API, so doctor fails.
+	sharing := func() string {
+		return u.run(t, typed("{ kubectl drover doctor -o json || true; } | jq -c '.sharing | [.result, [.checks[] | select(.result != \"passed\").name]]'"))
+	}
+	const closed = `["passed",[]]`
+	install := page.Take(t, "Lock the installation down", "helm upgrade")
+	u.run(t, install)
+	g.Expect(sharing()).To(ContainSubstring(`["warning",["user-roles","cloud-role","fleets","extension","kubeconfig"]]`))
+
+	save(t, filepath.Join(u.clone, "values.yaml"), page.Take(t, "Lock the installation down", "fleetLabel").Text)
+	u.run(t, install)
+	u.serves(t, "v1.0.0")
+	g.Expect(sharing()).To(ContainSubstring(closed))
+	const upgrade = "helm upgrade drover dist/release/drover-1.0.0.tgz --set maxConcurrentRollouts=5,waveSoakTime=1h" + helmTarget
+	u.refuses(t, upgrade+" --set aggregateRoles=false", "Set the value fleetLabel to example.com/fleet")
+	u.refuses(t, upgrade+" --set fleetLabel=", "Set the value aggregateRoles to false")
+	u.run(t, typed(upgrade+" --set fleetLabel=,aggregateRoles=true,networkPolicy.enabled=true,networkPolicy.apiServers[0].ipBlock.cidr=10.0.0.0/28"))
+	g.Expect(sharing()).To(And(ContainSubstring("user-roles"), ContainSubstring("fleets")))
+	u.uninstalls(t)
+
+	g.Expect(os.Symlink(filepath.Join(root, "config"), filepath.Join(u.clone, "config"))).To(Succeed())
+	u.run(t, page.Take(t, "Without Helm", "kubectl apply"))
+	u.serves(t, "v1.0.0")
+	g.Expect(sharing()).To(ContainSubstring(closed))
 }

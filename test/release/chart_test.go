@@ -88,6 +88,7 @@ image: {pullPolicy: Always}
 imagePullSecrets: [{name: "123"}]
 maxConcurrentRollouts: 1000000
 waveSoakTime: 1h30m
+fleetLabel: example.com/fleet
 flags: ["--watch-filter=a: b # {{ .Release.Name }}"]
 env: [{name: NO_PROXY, value: "*"}, {name: GOMEMLIMIT, value: 1GiB}]
 tolerations: [{key: "no", value: "1e3"}]
@@ -103,7 +104,9 @@ monitoring: {enabled: true, labels: {release: "2024-01-01"}}`)
 	deployments := all[appsv1.Deployment](t, objects, "Deployment")
 	g.Expect(deployments).To(HaveLen(2))
 	for i, d := range deployments {
-		want := one[appsv1.Deployment](t, released(t, components[i].file, map[string]string{"DROVER_MAX_CONCURRENT_ROLLOUTS": "1000000", "DROVER_WAVE_SOAK_TIME": "1h30m"}), "Deployment")
+		want := one[appsv1.Deployment](t, released(t, components[i].file, map[string]string{
+			"DROVER_MAX_CONCURRENT_ROLLOUTS": "1000000", "DROVER_WAVE_SOAK_TIME": "1h30m", "DROVER_FLEET_LABEL": "example.com/fleet",
+		}), "Deployment")
 		pod := &want.Spec.Template
 		pod.Labels["empty"], pod.Labels["team"], pod.Annotations["note"] = "", "true", "a\n---\nkind: Secret\n"
 		pod.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "123"}}
@@ -158,6 +161,11 @@ func TestChartRefusesBadValues(t *testing.T) {
 		"waveSoakTime: 60":                                   "waveSoakTime",
 		"waveSoakTime: 1y":                                   "waveSoakTime",
 		"flags: [--wave-soak-time=1h]":                       "Set the value waveSoakTime",
+		"flags: [--fleet-label=fleet]":                       "Set the value fleetLabel",
+		"fleetLabel: fleet=a":                                "fleetLabel",
+		`aggregateRoles: "false"`:                            "aggregateRoles",
+		"networkPolicy: {enabled: true}":                     "networkPolicy.apiServers is empty",
+		"networkPolicy: {apiServers: [{cidr: 10.0.0.0/8}]}":  "cidr",
 		"image: {tag: 1.10}":                                 "tag",
 		"image: {repository: localhost/drover:v1}":           "repository",
 		"flags: [v=2]":                                       "flags",

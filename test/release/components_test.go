@@ -123,6 +123,8 @@ func TestLimitOfRolloutsIsAVariable(t *testing.T) {
 	g.Expect(args(map[string]string{"DROVER_MAX_CONCURRENT_ROLLOUTS": "5"})).To(ContainElement("--max-concurrent-rollouts=5"))
 	g.Expect(args(nil)).To(ContainElement("--wave-soak-time=0"))
 	g.Expect(args(map[string]string{"DROVER_WAVE_SOAK_TIME": "1h"})).To(ContainElement("--wave-soak-time=1h"))
+	g.Expect(args(nil)).To(ContainElement("--fleet-label="))
+	g.Expect(args(map[string]string{"DROVER_FLEET_LABEL": "example.com/fleet"})).To(ContainElement("--fleet-label=example.com/fleet"))
 }
 
 // The manager needs no privileges on its node. The pod complies with the policy "restricted" of Pod Security Admission,

@@ -27,6 +27,8 @@ func TestOneNamespace(t *testing.T) {
 
 	p := startPlane(t)
 	i := p.installRelease(t, bootstrap, controlPlane)
+	// The manager has no right for Machines in all namespaces, and writes the kubeconfig despite the policy.
+	p.installKubeconfigPolicy(t, p.as(t, i.bootstrap.account), "default")
 	elsewhere := p.newCluster(t, "elsewhere", "second", nil)
 	p.newCluster(t, "default", "first", nil).started(t)
 

@@ -44,8 +44,24 @@
         {{- if and (ne $soak "0") (kindIs "invalid" $root.Values.waveSoakTime) }}
           {{- fail (printf "Drover runs with %s. Set the value waveSoakTime to %s to keep the waves, or to 0 to remove the waves." $flag $soak) }}
         {{- end }}
+      {{- else if hasPrefix "--fleet-label=" $flag }}
+        {{- $label := trimPrefix "--fleet-label=" $flag }}
+        {{- if and $label (kindIs "invalid" $root.Values.fleetLabel) }}
+          {{- fail (printf "Drover runs with %s. Set the value fleetLabel to %s to keep the fleets, or to \"\" for one fleet." $flag $label) }}
+        {{- end }}
       {{- else if not (include "drover.owns" (list $root $current)) }}
         {{- fail (printf "Deployment %s has the flag %s, which the chart would remove. Add the flag to the values, or remove that installation first: see docs/upgrade-drover.md." $desired.metadata.name $flag) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- /* Without the value, every user with the role edit would get Drover's kinds again. */}}
+{{- define "drover.refuseLostAggregation" }}
+  {{- if kindIs "invalid" .Values.aggregateRoles }}
+    {{- with lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "rke2-control-plane-edit" }}
+      {{- if eq (get (.metadata.labels | default dict) "rbac.authorization.k8s.io/aggregate-to-edit") "false" }}
+        {{- fail "The roles view, edit and admin have no rights from Drover. Set the value aggregateRoles to false to keep that, or to true to add the rights." }}
       {{- end }}
     {{- end }}
   {{- end }}

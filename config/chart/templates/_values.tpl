@@ -87,6 +87,8 @@
       {{- fail (printf "flags has %s. Set the value maxConcurrentRollouts instead." .) }}
     {{- else if hasPrefix "--wave-soak-time" . }}
       {{- fail (printf "flags has %s. Set the value waveSoakTime instead." .) }}
+    {{- else if hasPrefix "--fleet-label" . }}
+      {{- fail (printf "flags has %s. Set the value fleetLabel instead." .) }}
     {{- end }}
   {{- end }}
   {{- $args := list }}
@@ -95,8 +97,32 @@
       {{- $arg = printf "--max-concurrent-rollouts=%d" (int64 $values.maxConcurrentRollouts) }}
     {{- else if and (hasPrefix "--wave-soak-time=" $arg) (not (kindIs "invalid" $values.waveSoakTime)) }}
       {{- $arg = printf "--wave-soak-time=%v" $values.waveSoakTime }}
+    {{- else if and (hasPrefix "--fleet-label=" $arg) (not (kindIs "invalid" $values.fleetLabel)) }}
+      {{- $arg = print "--fleet-label=" $values.fleetLabel }}
     {{- end }}
     {{- $args = append $args $arg }}
   {{- end }}
   {{- $_ := set $container "args" (concat $args $flags) }}
+{{- end }}
+
+{{- /* (list NAME-OF-THE-CONFIGMAP DEPLOYMENT) */}}
+{{- define "drover.setClientCA" }}
+  {{- $pod := (index . 1).spec.template.spec }}
+  {{- $container := first $pod.containers }}
+  {{- with index . 0 }}
+    {{- include "drover.append" (list $pod "volumes" (list (dict "name" "client-ca" "configMap" (dict "name" .)))) }}
+    {{- include "drover.append" (list $container "volumeMounts" (list (dict "name" "client-ca" "mountPath" "/client-ca" "readOnly" true))) }}
+    {{- include "drover.append" (list $container "args" (list "--runtime-extension-client-ca-file=/client-ca/ca.crt")) }}
+  {{- end }}
+{{- end }}
+
+{{- /* (list VALUE CLUSTERROLE). The labels stay, because Helm does not remove a label from an object that it adopts. */}}
+{{- define "drover.setAggregation" }}
+  {{- $value := index . 0 }}
+  {{- $labels := (index . 1).metadata.labels }}
+  {{- range keys $labels }}
+    {{- if and (hasPrefix "rbac.authorization.k8s.io/aggregate-to-" .) (not (kindIs "invalid" $value)) }}
+      {{- $_ := set $labels . (toString $value) }}
+    {{- end }}
+  {{- end }}
 {{- end }}

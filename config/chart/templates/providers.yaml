@@ -4,10 +4,12 @@ toYaml, so Helm interprets neither the braces in a description nor the text of a
 The CRDs are not in a folder crds, because Helm never upgrades that folder.
 */ -}}
 {{- include "drover.refuseOtherInstallers" . }}
+{{- include "drover.refuseLostAggregation" . }}
 {{- $managers := dict "bootstrap-rke2" .Values.bootstrap "control-plane-rke2" .Values.controlPlane }}
 {{- range .Files.Get "manifests/drover.yaml" | splitList "\n---\n" }}
   {{- $object := fromYaml . }}
-  {{- $manager := get $managers (get $object.metadata.labels "cluster.x-k8s.io/provider") }}
+  {{- $provider := get $object.metadata.labels "cluster.x-k8s.io/provider" }}
+  {{- $manager := get $managers $provider }}
   {{- $wanted := true }}
 
   {{- /* The deletion of a CRD deletes all clusters. A namespace can contain objects of the user. */}}
@@ -22,7 +24,12 @@ The CRDs are not in a folder crds, because Helm never upgrades that folder.
     {{- $wanted = not (or $foreign (eq $object.metadata.name $.Release.Namespace)) }}
   {{- else if eq $object.kind "ServiceAccount" }}
     {{- include "drover.merge" (list $object.metadata "annotations" $manager.serviceAccountAnnotations) }}
+  {{- else if eq $object.kind "ClusterRole" }}
+    {{- include "drover.setAggregation" (list $.Values.aggregateRoles $object) }}
   {{- else if eq $object.kind "Deployment" }}
+    {{- if eq $provider "control-plane-rke2" }}
+      {{- include "drover.setClientCA" (list $.Values.runtimeExtension.clientCAConfigMap $object) }}
+    {{- end }}
     {{- include "drover.setDeployment" (list $.Values $manager $object) }}
     {{- include "drover.refuseLostFlags" (list $ $object) }}
   {{- end }}
