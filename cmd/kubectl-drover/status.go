@@ -55,7 +55,7 @@ cluster without an order.
 JSON:
 The keys are "clusters" and "summary". Each cluster also has its "verdict", all its waits and etcd
 members, and a "runbook" if it needs you. With waves, each cluster has "wave", and the summary has
-"waves".
+"waves". With fleets, both have "fleet".
 
 Watch:
 On a terminal, --watch redraws one screen with the most urgent clusters, and the last line names

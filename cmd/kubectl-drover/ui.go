@@ -33,7 +33,8 @@ Overview:
 Clusters that need an operator come first, and the title of the tab has their number. Filter by
 state and by namespace, or search. The search finds the clusters that have all of your words in
 their name, namespace, state, versions or message. If the manager has waves, each cluster shows its
-wave, and the word "wave:2" finds the clusters of wave 2. The colors follow the light or dark
+wave, and the word "wave:2" finds the clusters of wave 2. With fleets, "fleet:NAME" finds those of
+one fleet. The colors follow the light or dark
 setting of your system.`, termList("Keys", []explain.Term{
 		{Name: "/", Meaning: "Search."},
 		{Name: "Up, Down", Meaning: "Select a cluster. PageUp, PageDown, Home and End work too."},

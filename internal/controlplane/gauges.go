@@ -47,6 +47,9 @@ func describe(name, help string, labels ...string) *prometheus.Desc {
 type gauges struct {
 	mu sync.Mutex
 	of map[client.ObjectKey]state
+	// occupied are the slots that the queue counts. They include those that no reconcile reports, such as the slots of a
+	// shard that is down. The map is replaced, and never changed.
+	occupied map[client.ObjectKey]bool
 }
 
 // state is the current state of a control plane.
@@ -54,6 +57,8 @@ type state struct {
 	// decided is false before the first decision.
 	decided, settled bool
 	paused, hasSlot  bool
+	// fleet is status.fleet.
+	fleet string
 	// waits and needsOperator contain names of rules.
 	waits, needsOperator []string
 	verdict              verdict.Verdict
@@ -83,6 +88,12 @@ func (g *gauges) update(key client.ObjectKey, change func(*state)) {
 	s := g.of[key]
 	change(&s)
 	g.of[key] = s
+}
+
+func (g *gauges) setOccupied(all map[client.ObjectKey]bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.occupied = all
 }
 
 func (g *gauges) forget(key client.ObjectKey) {
@@ -127,7 +138,7 @@ func (s *state) pause() {
 func (*gauges) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		waitGauge, operatorGauge, verdictGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
-		pausedGauge, slotGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge, overrideGauge,
+		pausedGauge, slotGauge, fleetGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge, overrideGauge,
 		sizeGauge, inUseGauge, quotaGauge, workerCertificatesGauge, unknownWorkersGauge,
 	} {
 		to <- d
@@ -138,6 +149,11 @@ func (*gauges) Describe(to chan<- *prometheus.Desc) {
 func (g *gauges) Collect(to chan<- prometheus.Metric) {
 	g.mu.Lock()
 	all := maps.Clone(g.of)
+	for key := range g.occupied {
+		s := all[key]
+		s.hasSlot = true
+		all[key] = s
+	}
 	g.mu.Unlock()
 	for key, s := range all {
 		s.collect(func(d *prometheus.Desc, value float64, labels ...string) {
@@ -151,9 +167,14 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 		set(upkeepGauge, 1, step)
 	}
 	s.collectCertificates(set)
+	if s.fleet != "" {
+		set(fleetGauge, 1, s.fleet)
+	}
+	if s.decided || s.paused || s.hasSlot {
+		set(slotGauge, number(s.hasSlot))
+	}
 	if s.decided || s.paused {
 		set(pausedGauge, number(s.paused))
-		set(slotGauge, number(s.hasSlot))
 		set(overrideGauge, float64(s.overridden))
 	}
 	if !s.decided {

@@ -14,7 +14,8 @@ import (
 // Metrics with the servers and the rollout of each control plane.
 var (
 	pausedGauge       = describe("drover_paused", "1 while a control plane or its Cluster is paused, 0 otherwise.")
-	slotGauge         = describe("drover_rollout_place_taken", "1 while a control plane has a rollout slot, 0 otherwise.")
+	slotGauge         = describe("drover_rollout_place_taken", "1 while a control plane has a rollout slot or counts as if it had one, 0 otherwise. Each manager also exposes the slots of other watch filters.")
+	fleetGauge        = describe("drover_fleet_info", "Always 1. The label is status.fleet of the control plane. Not exposed without --fleet-label.", "fleet")
 	versionGauge      = describe("drover_desired_version_info", "Always 1. The label is spec.version of the control plane.", "version")
 	serversGauge      = describe("drover_servers", "Current servers by version, including joining and leaving servers.", "version")
 	desiredGauge      = describe("drover_servers_desired", "Desired number of servers.")
@@ -70,6 +71,7 @@ func (i *instruments) showObjects(s *scope.Scope, paused bool) {
 		shown.overridden = overridden
 		if paused {
 			shown.pause()
+			shown.fleet = s.ControlPlane.Status.Fleet
 			_, shown.hasSlot = s.ControlPlane.Annotations[controlplanev1.RolloutPlaceAnnotation]
 		}
 	})

@@ -128,6 +128,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	s, err := scope.Load(ctx, r.Client, r.Client, cp)
 	if errors.Is(err, scope.ErrNoCluster) {
 		r.Slots.NoteNoCluster(cp)
+		measured.gauges.forget(req.NamespacedName)
 		return ctrl.Result{}, r.withoutCluster(ctx, cp)
 	}
 	if err != nil {
@@ -216,6 +217,8 @@ func (r *Reconciler) recordWave(ctx context.Context, run run, rep *report.Report
 	}
 	var err error
 	rep.Status.RolloutsUnlimited = r.Slots == nil || r.Slots.Limit == 0
+	rep.Status.Fleet = r.Slots.Fleet(run.scope.ControlPlane)
+	measured.gauges.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(shown *state) { shown.fleet = rep.Status.Fleet })
 	rep.Status.Wave, err = r.Slots.Record(ctx, r.Client, run.scope, outcome)
 	return ignoreNotFound(err)
 }

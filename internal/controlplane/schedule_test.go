@@ -2,7 +2,9 @@ package controlplane
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -20,10 +22,21 @@ import (
 // limited is the watch filter of the control planes that share one rollout slot. The other tests have no limit.
 const limited = "limited"
 
+// fleetNames has the fleet of each Namespace that can be read.
+var fleetNames sync.Map
+
+func (w *world) joinFleet(name string) { fleetNames.Store(w.namespace, name) }
+
 // oneAtATime returns a queue with one rollout slot, waves and a fast clock, and the slot state of all control planes.
 func oneAtATime(cache client.Reader) (*rolloutlimit.Queue, func(*controlplanev1.RKE2ControlPlane) model.Slot) {
 	began := time.Now()
-	queue := &rolloutlimit.Queue{Limit: 1, Soak: time.Minute, Cache: cache, WatchFilter: limited, Now: func() time.Time { return began.Add(5 * time.Since(began)) }}
+	queue := &rolloutlimit.Queue{Limit: 1, Soak: time.Minute, Cache: cache, Clusters: cache, WatchFilter: limited, Now: func() time.Time { return began.Add(5 * time.Since(began)) }}
+	queue.FleetOf = func(namespace string) (string, error) {
+		if name, found := fleetNames.Load(namespace); found {
+			return name.(string), nil
+		}
+		return "", errors.New("forbidden")
+	}
 	return queue, func(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 		if cp.Labels[clusterv1.WatchLabel] != limited {
 			return model.SlotNotNeeded
@@ -32,8 +45,9 @@ func oneAtATime(cache client.Reader) (*rolloutlimit.Queue, func(*controlplanev1.
 	}
 }
 
-// joinQueue puts the control plane under the limit until the test ends.
+// joinQueue puts the control plane under the limit of the test's fleet until the test ends.
 func (w *world) joinQueue() {
+	w.joinFleet(w.Name())
 	w.update(func(cp *controlplanev1.RKE2ControlPlane) { cp.Labels[clusterv1.WatchLabel] = limited })
 	w.Cleanup(func() {
 		w.ctx = context.WithoutCancel(w.ctx)

@@ -124,6 +124,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 	}
 	if r.Slots != nil {
 		r.Slots.Wake = func(ctx context.Context, key client.ObjectKey) { wake(ctx, r.watches.woken, key) }
+		r.Slots.Occupied = measured.gauges.setOccupied
 		b = b.Watches(&controlplanev1.RKE2ControlPlane{}, handler.Funcs{UpdateFunc: r.noteEdit})
 		if err := mgr.Add(r.Slots); err != nil {
 			return fmt.Errorf("failed to set up the queue of rollouts: %w", err)

@@ -2,8 +2,10 @@ package manager
 
 import (
 	"context"
+	"fmt"
 	"time"
 
+	"k8s.io/client-go/metadata"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/drover-project/drover/internal/controlplane/observe"
@@ -15,10 +17,35 @@ func (o Options) queue(_ context.Context, mgr ctrl.Manager, observing *observe.O
 	if o.MaxConcurrentRollouts == 0 && o.WaveSoakTime == 0 {
 		return nil, nil
 	}
-	q := &rolloutlimit.Queue{Limit: o.MaxConcurrentRollouts, Soak: o.WaveSoakTime, Cache: mgr.GetCache(), WatchFilter: o.WatchFilter, Now: time.Now}
-	observing.SlotState = q.SlotState
+	fleetOf, err := o.fleets(mgr)
+	if err != nil {
+		return nil, fmt.Errorf("failed to set up the fleets: %w", err)
+	}
+	q := &rolloutlimit.Queue{
+		Limit: o.MaxConcurrentRollouts, Soak: o.WaveSoakTime, Cache: mgr.GetCache(), Clusters: mgr.GetCache(),
+		FleetOf: fleetOf, WatchFilter: o.WatchFilter, Now: time.Now,
+	}
+	observing.SlotState, observing.Waves = q.SlotState, q.Waves
 	if q.Soak > 0 {
-		observing.Waves, observing.Watched = q.Waves, q.Watched
+		observing.Watched = q.Watched
 	}
 	return q, nil
+}
+
+// fleets returns the value of Queue.FleetOf. Only several fleets need the permission to read Namespaces.
+func (o Options) fleets(mgr ctrl.Manager) (func(namespace string) (string, error), error) {
+	if o.FleetLabel == "" {
+		return nil, nil
+	}
+	if o.Namespace != "" {
+		return func(namespace string) (string, error) {
+			return rolloutlimit.FleetOfItsOwn(namespace), nil
+		}, nil
+	}
+	c, err := metadata.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
+	if err != nil {
+		return nil, err
+	}
+	namespaces := rolloutlimit.NewNamespaces(c, o.FleetLabel)
+	return namespaces.FleetOf, mgr.Add(namespaces)
 }

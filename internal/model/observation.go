@@ -94,7 +94,7 @@ type ControlPlane struct {
 	Slot Slot `json:"place,omitzero"`
 	// HealthPolicy is the health that a rollout waits for.
 	HealthPolicy HealthPolicy `json:"healthPolicy,omitzero"`
-	// Waves is zero without waves.
+	// Waves is zero without waves and without a limit.
 	Waves Waves `json:"waves,omitzero"`
 	// NetworkOptional is true while no network plugin is expected: RKE2 installs
 	// none, and no Node was ever Ready. Without a network plugin no Node is Ready.

@@ -26,7 +26,7 @@ const (
 	SlotTaken Slot = "taken"
 )
 
-// Waves is the state of a control plane under a manager that rolls out in waves. Waves only explains: a closed barrier
+// Waves is the state of a control plane under a manager with waves or a limit. Waves only explains: a closed barrier
 // is SlotQueued.
 type Waves struct {
 	// WaitsFor is the control plane of an earlier wave that the rollout waits for.
@@ -35,6 +35,20 @@ type Waves struct {
 	Stops WaveHold `json:"stops,omitzero"`
 	// WithoutLimit is true if there are waves, and no limit of concurrent rollouts.
 	WithoutLimit bool `json:"withoutLimit,omitzero"`
+	// Fleet is the name of the fleet, empty if the manager has only one.
+	Fleet string `json:"fleet,omitzero"`
+	// Excluded is why the control plane is in no queue.
+	Excluded Exclusion `json:"excluded,omitzero"`
+}
+
+// Exclusion describes the object that keeps a control plane out of the queue of its fleet. The zero value means none.
+type Exclusion struct {
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+	// Message and Unblock are the texts of the wait.
+	Message       string `json:"message"`
+	Unblock       string `json:"unblock"`
+	NeedsOperator bool   `json:"needsOperator,omitzero"`
 }
 
 // WaveHold describes a control plane that later waves wait for. The zero value means none.
@@ -55,6 +69,9 @@ const CauseWave WaitCause = "Wave"
 
 // BlockerEarlierWave is the kind of the blocker in WaitsFor.
 const BlockerEarlierWave = "control plane of an earlier wave"
+
+// BlockerFlag is the kind of the blocker of a rollout that waits only for its turn.
+const BlockerFlag = "flag"
 
 // TakeSlot records on the control plane that its rollout has a rollout slot. The action is refused if the slot is no
 // longer free.

@@ -37,7 +37,15 @@ func queueWait(waves model.Waves) model.Wait {
 	because := func(message string, b model.Blocker) model.Wait {
 		return model.Wait{Cause: model.CauseQueue, Message: message, Blockers: []model.Blocker{b}}
 	}
-	switch earlier := waves.WaitsFor; {
+	switch earlier, excluded := waves.WaitsFor, waves.Excluded; {
+	case excluded.Kind != "":
+		w := because(excluded.Message, model.Blocker{Kind: excluded.Kind, Name: excluded.Name, Unblock: excluded.Unblock})
+		if excluded.NeedsOperator {
+			w.Cause = model.CauseWave
+			w.NeedsOperator = true
+			w.Remedies = []model.WaitRemedy{model.RemedyCorrectBlocker}
+		}
+		return w
 	case earlier.ControlPlane != "":
 		w := because(earlier.Message, model.Blocker{Kind: model.BlockerEarlierWave, Name: earlier.ControlPlane, Unblock: earlier.Unblock})
 		if earlier.IsStopped {
@@ -50,10 +58,15 @@ func queueWait(waves model.Waves) model.Wait {
 		return w
 	case waves.WithoutLimit:
 		return because("the rollout waits until Drover has checked the earlier waves",
-			model.Blocker{Kind: "flag", Name: "--wave-soak-time", Unblock: "wait some seconds"})
+			model.Blocker{Kind: model.BlockerFlag, Name: "--wave-soak-time", Unblock: "wait some seconds"})
+	case waves.Fleet != "":
+		return because("the rollout waits for a free rollout slot of fleet "+waves.Fleet, model.Blocker{
+			Kind: model.BlockerFlag, Name: "--max-concurrent-rollouts",
+			Unblock: "wait until another rollout of the fleet has ended: kubectl drover status shows the rollouts that have a slot in each of its namespaces",
+		})
 	default:
 		return because("the rollout waits for a free rollout slot", model.Blocker{
-			Kind: "flag", Name: "--max-concurrent-rollouts",
+			Kind: model.BlockerFlag, Name: "--max-concurrent-rollouts",
 			Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a slot",
 		})
 	}

@@ -25,8 +25,14 @@ type Member struct {
 	Ready bool
 	// IsLater is the opposite of the last Result.IsFirst.
 	IsLater bool
-	Record  SettingsRecord
-	Watch   Watch
+	// Shard is the watch filter of the manager that observes the Member, empty for this manager. IsSilent is true if that
+	// manager has not answered for model.FailureAfter.
+	Shard    string
+	IsSilent bool
+	// Asks is the question of the Member's Report.
+	Asks   string
+	Record SettingsRecord
+	Watch  Watch
 }
 
 func (m *Member) field(name string) Field { return m.Record.Fields[name] }
@@ -71,6 +77,8 @@ type Result struct {
 type Barrier struct {
 	// Soak is how long each Member of the earlier waves must have been healthy.
 	Soak time.Duration
+	// HasFleets is true if there are other fleets. A wave that a Member remembers may then be one of theirs.
+	HasFleets bool
 }
 
 // Patience is how long a wait may last for one Member, or while no earlier Member soaks a change, before the wait needs an operator.
@@ -186,8 +194,8 @@ func (e *earlier) ask(later *peer) {
 	case h.IsGone:
 		later.result.NeedsOperator = true
 	case isDecided || h.IsOverdue:
-		isSilent := !by.Watch.Last.NeedsOperator && (!by.Current || !by.Watch.Last.Complete)
-		later.result.NeedsOperator = by.Paused || (h.IsOverdue && isSilent)
+		doesNotAsk := !by.Watch.Last.NeedsOperator && (!by.Current || !by.Watch.Last.Complete)
+		later.result.NeedsOperator = by.Paused || by.IsSilent || (h.IsOverdue && doesNotAsk)
 		if !by.Paused {
 			by.result.Stops = h
 			later.asksFor = h.Field
@@ -207,7 +215,8 @@ func watch(earlier, all []*peer, now time.Time) {
 				waiting = later.Member
 			}
 			asked[later.asksFor] = later.Member
-			if r := later.result.Hold.Reason; later.Ready && (r == LastLook || r == Unconfirmed) {
+			needsLook := later.Ready && slices.Contains([]Reason{LastLook, Unconfirmed}, later.result.Hold.Reason)
+			if needsLook || later.Asks == Everyone {
 				asking = max(asking, later.Wave)
 			}
 		}

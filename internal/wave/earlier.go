@@ -125,6 +125,8 @@ func (p *peer) reasonAt(now time.Time) Reason {
 		return Paused
 	case w.isFailing():
 		return Failing
+	case p.IsSilent:
+		return Silent
 	case !p.Current:
 		return NotObserved
 	case !w.Last.Complete && (w.Last.Rests || p.result.Hold.Blocks()):

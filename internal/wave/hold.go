@@ -33,6 +33,8 @@ const (
 	OlderVersion
 	// Paused means that the control plane is paused, and therefore not observed.
 	Paused
+	// Silent means that the control plane belongs to another manager, which does not answer.
+	Silent
 	// Failing means that the control plane has a problem now.
 	Failing
 	// Alone means that the earlier wave has no control plane left, and the change had not soaked there.
@@ -44,8 +46,9 @@ const (
 // Hold names a control plane of an earlier wave, and the Reason.
 type Hold struct {
 	Reason Reason
-	// Blocker, Wave and Revision describe the control plane. IsGone is true if the Blocker is in no earlier wave now.
-	Blocker        string
+	// Blocker, Shard, Wave and Revision describe the control plane. IsGone is true if the Blocker is in no earlier wave now.
+	// The Blocker of a Stop is empty if it is in another fleet.
+	Blocker, Shard string
 	Wave, Revision int64
 	IsGone         bool
 	// Kind and Field describe a Stop.
@@ -62,7 +65,7 @@ func (p *peer) hold(r Reason) Hold {
 	if p == nil || r == Open {
 		return Hold{Reason: r, IsGone: p == nil}
 	}
-	h, last := Hold{Reason: r, Blocker: p.Name, Wave: p.Wave, Revision: p.Record.Revision}, &p.Watch.Last
+	h, last := Hold{Reason: r, Blocker: p.Name, Shard: p.Shard, Wave: p.Wave, Revision: p.Record.Revision}, &p.Watch.Last
 	switch {
 	case r == Failing && p.Watch.Loops:
 		h.Detail = "a container restarts again and again; the last restart was that of " + last.LastRestart
@@ -101,6 +104,7 @@ func (h Hold) Text(b Barrier) string {
 		NotObserved:  "has not been observed with its current spec",
 		OlderVersion: "does not have the version in its spec",
 		Paused:       "is paused",
+		Silent:       "is not reported by the manager with --watch-filter=" + h.Shard,
 		Failing:      "has a problem: " + h.Detail,
 		Stopped:      fmt.Sprintf(stopTexts[h.Kind], h.Field),
 	}[h.Reason]
@@ -108,8 +112,12 @@ func (h Hold) Text(b Barrier) string {
 		text = fmt.Sprintf("has rolled back or corrected a change of %s, and has a value of %s since, which a later wave lacks", h.Field, h.Detail)
 	}
 	switch text = strings.TrimSuffix(text, ": "); {
+	case h.Reason == Alone && b.HasFleets:
+		return "no control plane of the awaited wave is left in the fleet, and the change had not soaked there"
 	case h.Reason == Alone:
 		return fmt.Sprintf("no control plane of wave %d is left, and the change had not soaked there", h.Wave)
+	case h.IsGone && h.Blocker == "":
+		return fmt.Sprintf("a control plane that is not in the fleet any more has stopped the change of %s", h.Field)
 	case h.IsGone:
 		return fmt.Sprintf("control plane %s, which is in no earlier wave now, %s", h.Blocker, text)
 	case h.IsOverdue && h.Reason != Stopped:
@@ -127,6 +135,8 @@ func (h Hold) Remedy() string {
 		return "repair the control plane, or revert the change in all clusters"
 	case h.Reason == Paused:
 		return "end the pause"
+	case h.Reason == Silent:
+		return "check that the manager runs, with the same release and flags as the other managers"
 	case h.Reason == OlderVersion:
 		return "upgrade the control plane first"
 	case h.IsOverdue:

@@ -3,7 +3,7 @@
 //
 // The package is pure. A SettingsRecord is what must survive a restart of the manager and a move. A Watch is only in memory, so
 // a restart closes the barrier until the earlier waves have been observed for the soak time again. All times are by
-// Drover's own clock.
+// the clock of one manager: an Offset translates those of another shard.
 package wave
 
 import (

@@ -1,7 +1,6 @@
 package wave
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -17,10 +16,23 @@ type Wait struct {
 	Since time.Time `json:"since,omitzero"`
 }
 
+// WithoutNames returns the Wait with the same Stops, of which those of hidden canaries have no name.
+func (w Wait) WithoutNames(isHidden func(canary string) bool) Wait {
+	w.Stops = maps.Clone(w.Stops)
+	for name, stop := range w.Stops {
+		if isHidden(stop.By) {
+			stop.By = ""
+			w.Stops[name] = stop
+		}
+	}
+	return w
+}
+
 // Stop is why a change of one field may not begin.
 type Stop struct {
 	Kind Kind `json:"kind"`
-	// By is the canary. At and From are RejectedAt and RejectedFrom for the Kind Rejected. Otherwise, From is zero.
+	// By is the canary, empty if it is in another fleet now. At and From are RejectedAt and RejectedFrom for the Kind
+	// Rejected. Otherwise, From is zero.
 	By   string    `json:"by"`
 	At   time.Time `json:"at"`
 	From time.Time `json:"from,omitzero"`
@@ -42,11 +54,21 @@ const (
 	Rejected
 )
 
+// replaces reports whether a Stop counts instead of an old one. What a canary shows now counts even with an earlier time,
+// because the Offset of its shard may have been corrected.
+func (s Stop) replaces(old Stop) bool {
+	if s.Kind != old.Kind {
+		return s.Kind > old.Kind
+	}
+	isBack := old.By == "" && s.At.Equal(old.At)
+	return s.By == old.By || s.At.After(old.At) || isBack
+}
+
 // stopsOf returns the stored Stops that still hold, with the new ones.
 func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
 	var stops map[string]Stop
 	add := func(name string, stop Stop) {
-		if old := stops[name]; cmp.Or(cmp.Compare(stop.Kind, old.Kind), stop.At.Compare(old.At)) > 0 {
+		if stop.replaces(stops[name]) {
 			if stops == nil {
 				stops = map[string]Stop{}
 			}

@@ -11,7 +11,7 @@ import (
 // Health is what an observation shows about a control plane.
 type Health int
 
-// The values of Health.
+// The values of Health, which a Report stores.
 const (
 	// NotChecked means that no server shows a problem, and that the health checks were not read.
 	NotChecked Health = iota

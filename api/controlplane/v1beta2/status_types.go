@@ -74,6 +74,13 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	RolloutsUnlimited bool `json:"rolloutsUnlimited,omitempty"`
 
+	// fleet is the group of control planes that share waves and rollout slots: the value of the Namespace's label that
+	// --fleet-label names, or namespace/NAME for a Namespace without the label. If not set, the manager has one fleet.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=73
+	Fleet string `json:"fleet,omitempty"`
+
 	// wave is set while the manager rolls out in waves.
 	// +optional
 	Wave *WaveStatus `json:"wave,omitempty"`

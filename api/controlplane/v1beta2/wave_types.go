@@ -32,4 +32,11 @@ type WaveStatus struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=65536
 	Record string `json:"record"`
+
+	// report contains the health and the questions that managers with different values of --watch-filter exchange. Only
+	// Drover should read the report.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=65536
+	Report string `json:"report,omitempty"`
 }

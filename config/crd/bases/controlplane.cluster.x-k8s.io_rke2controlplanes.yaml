@@ -2147,6 +2147,13 @@ spec:
                   failureReason is the reason of a permanent failure. Drover reports failures as conditions and never sets
                   failureReason.
                 type: string
+              fleet:
+                description: |-
+                  fleet is the group of control planes that share waves and rollout slots: the value of the Namespace's label that
+                  --fleet-label names, or namespace/NAME for a Namespace without the label. If not set, the manager has one fleet.
+                maxLength: 73
+                minLength: 1
+                type: string
               initialized:
                 description: |-
                   initialized is true once the API server of the first server has responded. The corresponding field of v1beta2 is
@@ -2636,6 +2643,13 @@ spec:
                   record:
                     description: record contains digests of the settings, and what
                       has stopped a change. Only Drover should read the record.
+                    maxLength: 65536
+                    minLength: 1
+                    type: string
+                  report:
+                    description: |-
+                      report contains the health and the questions that managers with different values of --watch-filter exchange. Only
+                      Drover should read the report.
                     maxLength: 65536
                     minLength: 1
                     type: string
@@ -4858,6 +4872,13 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+              fleet:
+                description: |-
+                  fleet is the group of control planes that share waves and rollout slots: the value of the Namespace's label that
+                  --fleet-label names, or namespace/NAME for a Namespace without the label. If not set, the manager has one fleet.
+                maxLength: 73
+                minLength: 1
+                type: string
               initialization:
                 description: initialization reports to Cluster API whether the control
                   plane can serve requests.
@@ -5291,6 +5312,13 @@ spec:
                   record:
                     description: record contains digests of the settings, and what
                       has stopped a change. Only Drover should read the record.
+                    maxLength: 65536
+                    minLength: 1
+                    type: string
+                  report:
+                    description: |-
+                      report contains the health and the questions that managers with different values of --watch-filter exchange. Only
+                      Drover should read the report.
                     maxLength: 65536
                     minLength: 1
                     type: string

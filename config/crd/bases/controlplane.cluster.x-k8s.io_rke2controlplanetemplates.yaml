@@ -2229,6 +2229,13 @@ spec:
                   failureReason is the reason of a permanent failure. Drover reports failures as conditions and never sets
                   failureReason.
                 type: string
+              fleet:
+                description: |-
+                  fleet is the group of control planes that share waves and rollout slots: the value of the Namespace's label that
+                  --fleet-label names, or namespace/NAME for a Namespace without the label. If not set, the manager has one fleet.
+                maxLength: 73
+                minLength: 1
+                type: string
               initialized:
                 description: |-
                   initialized is true once the API server of the first server has responded. The corresponding field of v1beta2 is
@@ -2718,6 +2725,13 @@ spec:
                   record:
                     description: record contains digests of the settings, and what
                       has stopped a change. Only Drover should read the record.
+                    maxLength: 65536
+                    minLength: 1
+                    type: string
+                  report:
+                    description: |-
+                      report contains the health and the questions that managers with different values of --watch-filter exchange. Only
+                      Drover should read the report.
                     maxLength: 65536
                     minLength: 1
                     type: string

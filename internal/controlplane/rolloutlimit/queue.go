@@ -3,20 +3,20 @@
 //
 // A slot is an annotation on the control plane, so the slots survive a restart. The queue is only in memory, and
 // each reconcile renews its entry. The planner decides when a control plane asks for a slot and releases it.
+//
+// Each fleet has its own slots and waves. A fleet may span several shards, which are managers with different watch
+// filters: they learn about each other only from the control planes.
 package rolloutlimit
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/apimachinery/pkg/util/wait"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -35,7 +35,7 @@ const (
 	quiet = 10 * time.Second
 	// patience is the longest time that a control plane waits for others to enter the queue, or to take their offer.
 	patience = 2 * time.Minute
-	// waveInterval is how often the barrier between waves is asked while no control plane is reconciled.
+	// waveInterval is how often the fleets are counted while no control plane is reconciled.
 	waveInterval = 5 * time.Second
 )
 
@@ -52,26 +52,34 @@ const (
 	Busy
 )
 
-// Queue offers the free slots. A Queue is safe for concurrent use. Note, NoteNoCluster, Pause, Record and Claim accept a nil Queue.
+// Queue offers the free slots. A Queue is safe for concurrent use. Note, NoteNoCluster, Pause, Record, Fleet and Claim
+// accept a nil Queue.
 type Queue struct {
-	// Limit is the number of slots. Zero means no limit.
+	// Limit is the number of slots of each fleet. Zero means no limit.
 	Limit int
 	// Soak is how long all earlier waves must have been healthy before a wave begins. Zero means no waves.
 	Soak time.Duration
-	// Cache lists the control planes.
+	// Cache lists the control planes of all shards.
 	Cache client.Reader
+	// Clusters lists the Clusters. With nil, a control plane has a Cluster unless NoteNoCluster was called.
+	Clusters client.Reader
+	// FleetOf returns the name of the fleet of a Namespace, and must not block. Nil means that there is one fleet.
+	FleetOf func(namespace string) (string, error)
 	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter, empty for none.
 	WatchFilter string
 	// Wake triggers a reconcile of a control plane that has an offer, or whose state between the waves has changed.
 	Wake func(context.Context, client.ObjectKey)
+	// Occupied receives the control planes of all shards that occupy a slot. Occupied may be nil.
+	Occupied func(map[client.ObjectKey]bool)
 	// Now is the clock.
 	Now func() time.Time
 
 	mu      sync.Mutex
 	entries map[types.UID]*entry
-	// arrived is when a control plane last entered the queue.
-	arrived time.Time
-	// judged is when the barrier was last asked, and changed is true if a control plane was reconciled since.
+	// fleets and namespaces are those of the last count.
+	fleets     map[string]*census
+	namespaces map[string]location
+	// judged is when the fleets were last counted, and changed is true if a control plane was reconciled since.
 	judged  time.Time
 	changed bool
 }
@@ -84,18 +92,26 @@ type entry struct {
 	since, offered time.Time
 	// claim is the resource version on which a slot is being written, empty for none.
 	claim string
+	// fleet is that of the last count, and shard the value of the label, if the manager has a watch filter.
+	fleet, shard string
+	// hasNoCluster is true for a control plane that no Cluster has, since aloneSince.
+	hasNoCluster bool
+	aloneSince   time.Time
+	// excluded is why the control plane is in no queue, and unreadableSince since when its fleet is unknown.
+	excluded        model.Exclusion
+	unreadableSince time.Time
 	member
+	other other
 }
 
 // hasOffer reports whether a control plane may take a slot. A write that has failed may be repeated.
 func (q *Queue) hasOffer(cp *controlplanev1.RKE2ControlPlane) bool {
 	e := q.entry(cp)
 	isOffered := !e.offered.IsZero() || (e.claim != "" && e.claim == cp.ResourceVersion)
-	return isOffered && (q.Soak == 0 || e.admitted == ChangeOf(cp))
-}
-
-func (q *Queue) covers(cp *controlplanev1.RKE2ControlPlane) bool {
-	return q.WatchFilter == "" || cp.Labels[clusterv1.WatchLabel] == q.WatchFilter
+	if !isOffered || e.excluded.Kind != "" || !q.isInItsFleet(cp) {
+		return false
+	}
+	return q.Soak == 0 || e.admitted == ChangeOf(cp)
 }
 
 // Note records what a control plane does after a reconcile.
@@ -110,18 +126,23 @@ func (q *Queue) Note(cp *controlplanev1.RKE2ControlPlane, use Use) {
 		e.offered = time.Time{}
 	} else if e.use != Waiting {
 		e.since = q.Now()
-		q.arrived = q.Now()
 	}
 	e.generation = cp.Generation
 	e.use = use
+	e.hasNoCluster = false
 }
 
+// entry returns the entry of a control plane. What one shard has in memory does not hold for the next one.
 func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
 	if q.entries == nil {
 		q.entries = map[types.UID]*entry{}
 	}
-	if q.entries[cp.UID] == nil {
-		q.entries[cp.UID] = &entry{}
+	shard := ""
+	if q.WatchFilter != "" {
+		shard = cp.Labels[clusterv1.WatchLabel]
+	}
+	if e := q.entries[cp.UID]; e == nil || e.shard != shard {
+		q.entries[cp.UID] = &entry{shard: shard}
 	}
 	return q.entries[cp.UID]
 }
@@ -131,6 +152,8 @@ func (q *Queue) SlotState(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch {
+	case q.entry(cp).excluded.Kind == clusterv1.ClusterKind: // its slot is not counted
+		return model.SlotQueued
 	case !desired.HasSlot(cp) && q.hasOffer(cp):
 		return model.SlotOffered
 	case desired.HasSlot(cp) && (q.Soak == 0 || q.entry(cp).keepsSlot(cp, ChangeOf(cp))):
@@ -182,117 +205,34 @@ func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
 	if !q.isDue(now) {
 		return nil, nil
 	}
-	list, options := &controlplanev1.RKE2ControlPlaneList{}, []client.ListOption{client.UnsafeDisableDeepCopy}
-	if q.WatchFilter != "" {
-		options = append(options, client.MatchingLabels{clusterv1.WatchLabel: q.WatchFilter})
-	}
-	if err := q.Cache.List(ctx, list, options...); err != nil {
+	list := &controlplanev1.RKE2ControlPlaneList{}
+	if err := q.Cache.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("failed to list the control planes: %w", err)
 	}
-	c := q.count(list.Items, now)
-	var wake []client.ObjectKey
-	if q.Soak > 0 {
-		wake = q.judge(c.all, c.free, now)
-		q.judged = now
-		q.changed = false
+	owners, err := q.listClusters(ctx)
+	if err != nil {
+		return nil, err
 	}
-	slices.SortFunc(c.waiting, q.compare)
-	for _, cp := range c.waiting {
-		e := q.entry(cp)
-		if c.free(desired.Order(cp)) <= 0 || (q.Soak > 0 && !e.mayBegin(cp)) {
-			continue
+	wake, occupied := q.count(list.Items, owners, now), map[client.ObjectKey]bool{}
+	for _, name := range slices.Sorted(maps.Keys(q.fleets)) {
+		c := q.fleets[name]
+		wake = append(wake, q.serve(c, now)...)
+		for _, cp := range c.occupying {
+			occupied[client.ObjectKeyFromObject(cp)] = true
 		}
-		c.used++
-		isQuiet := c.complete && now.Sub(q.arrived) >= quiet
-		if q.Limit == 0 || isQuiet || now.Sub(e.since) >= patience {
-			e.offered = now
-			e.admitted = e.change
-			wake = append(wake, client.ObjectKeyFromObject(cp))
-		}
+		*c = census{shards: c.shards} // the next census needs nothing else
+	}
+	q.judged = now
+	q.changed = false
+	if q.Occupied != nil {
+		q.Occupied(occupied)
 	}
 	return wake, nil
 }
 
 func (q *Queue) isDue(now time.Time) bool {
-	if q.Soak > 0 {
-		return q.changed || now.Sub(q.judged) >= waveInterval
+	if q.changed || now.Sub(q.judged) >= waveInterval {
+		return true
 	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(q.entries)), func(e *entry) bool { return e.use == Waiting })
-}
-
-// compare orders the queue. Within one order, a cluster whose servers differ from each other comes first.
-func (q *Queue) compare(a, b *controlplanev1.RKE2ControlPlane) int {
-	rank := func(cp *controlplanev1.RKE2ControlPlane) int {
-		if isHalfDone(cp) {
-			return 0
-		}
-		return 1
-	}
-	since := func(cp *controlplanev1.RKE2ControlPlane) time.Time {
-		return cmp.Or(pendingSince(cp), q.entry(cp).since)
-	}
-	return cmp.Or(cmp.Compare(desired.Order(a), desired.Order(b)), cmp.Compare(rank(a), rank(b)), since(a).Compare(since(b)),
-		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-}
-
-// census contains the control planes under the limit.
-type census struct {
-	// waiting are those of all that wait without an offer.
-	all, waiting []*controlplanev1.RKE2ControlPlane
-	// used is the number of slots that are not free.
-	limit, used int
-	// behindBarrier are the orders of the control planes that use a slot and wait for an earlier wave.
-	behindBarrier []int64
-	// complete is true if the current spec of every control plane has been reconciled.
-	complete bool
-}
-
-// free returns the number of slots for an order. The slot of a later wave that waits for an earlier one counts as free
-// for the earlier one: otherwise, with one slot, each would wait for the other.
-func (c *census) free(order int64) int {
-	if c.limit == 0 {
-		return math.MaxInt
-	}
-	n := c.limit - c.used
-	for _, later := range c.behindBarrier {
-		if later > order {
-			n++
-		}
-	}
-	return n
-}
-
-// count forgets deleted control planes and expired offers.
-func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) *census {
-	c := &census{limit: q.Limit, complete: true}
-	current := make(map[types.UID]*entry, len(all))
-	for i := range all {
-		cp := &all[i]
-		if !cp.DeletionTimestamp.IsZero() || desired.IsUnlimited(cp) {
-			continue
-		}
-		e := q.entry(cp)
-		current[cp.UID] = e
-		c.all = append(c.all, cp)
-		c.complete = c.complete && e.generation >= cp.Generation
-		if order, err := resourceversion.CompareResourceVersion(cp.ResourceVersion, e.claim); err == nil && order > 0 {
-			e.claim = ""
-		}
-		if !e.offered.IsZero() && now.Sub(e.offered) >= patience {
-			e.use = Idle
-			e.offered = time.Time{}
-		}
-		isAboutToTake := e.claim != "" || !e.offered.IsZero()
-		switch {
-		case desired.HasSlot(cp) || isAboutToTake || e.use == Busy:
-			c.used++
-			if e.result.Hold.Blocks() {
-				c.behindBarrier = append(c.behindBarrier, desired.Order(cp))
-			}
-		case e.use == Waiting:
-			c.waiting = append(c.waiting, cp)
-		}
-	}
-	q.entries = current
-	return c
+	return q.Soak == 0 && slices.ContainsFunc(slices.Collect(maps.Values(q.entries)), func(e *entry) bool { return e.use == Waiting })
 }

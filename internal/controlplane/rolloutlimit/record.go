@@ -8,6 +8,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -46,7 +47,10 @@ func firstRecord(cp *controlplanev1.RKE2ControlPlane, spec wave.Settings, seen w
 // NoteEdit sees each edit of a control plane. A reconcile sees only the last one, and would take two edits that change
 // no server for a change and its rollback.
 func (q *Queue) NoteEdit(before, after *controlplanev1.RKE2ControlPlane) {
-	if q.Soak == 0 || after.Generation != before.Generation+1 || ChangeOf(before) != ChangeOf(after) {
+	if q.Soak == 0 || !q.covers(after) {
+		return
+	}
+	if after.Generation != before.Generation+1 || ChangeOf(before) != ChangeOf(after) {
 		return
 	}
 	q.mu.Lock()
@@ -81,8 +85,9 @@ func store(ctx context.Context, c client.Client, s *scope.Scope, r wave.Settings
 	if err != nil {
 		return fmt.Errorf("failed to encode the record of waves: %w", err)
 	}
-	status := controlplanev1.WaveStatus{Revision: r.Revision, Record: string(data)}
-	if old := s.ControlPlane.Status.Wave; old == nil || *old != status {
+	old := ptr.Deref(s.ControlPlane.Status.Wave, controlplanev1.WaveStatus{})
+	status := controlplanev1.WaveStatus{Revision: r.Revision, Record: string(data), Report: old.Report}
+	if old != status {
 		cp := s.ControlPlane.DeepCopy()
 		cp.Status.Wave = &status
 		if err := c.Status().Patch(ctx, cp, optimistic.From(s.ControlPlane)); err != nil {

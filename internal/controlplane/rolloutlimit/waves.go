@@ -37,8 +37,9 @@ type member struct {
 	change   string
 	// admitted is the change for which the barrier has opened, empty for none.
 	admitted string
-	// hasNoCluster is true for a control plane that is never observed.
-	hasNoCluster bool
+	// mustReport is true if another shard waits for a new report, and askedAt is when the queue last asked for one.
+	mustReport bool
+	askedAt    time.Time
 	// harmless are generations after that of the Record that changed no setting.
 	harmless []int64
 	// told is the last result of Waves.
@@ -76,18 +77,24 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 	e.seeGeneration(cp.Generation, seen.At)
 	e.See(spec, seen, q.Soak)
 	record := e.Record
+	report, err := q.reportOf(cp, e)
 	q.mu.Unlock()
 
-	err := store(ctx, c, s, record)
+	if err == nil {
+		err = store(ctx, c, s, record)
+	}
+	if err == nil {
+		err = storeReport(ctx, c, s, report)
+	}
 
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	e.recorded = cp.Generation
 	e.change = change
-	e.hasNoCluster = false
 	q.changed = true
 	if err != nil {
 		e.recorded = 0
+		e.mustReport = true
 	}
 	if e.admitted != change || seen.Complete {
 		e.admitted = ""
@@ -163,29 +170,23 @@ func (q *Queue) Pause(s *scope.Scope) {
 	e.member = member{Member: e.Member, harmless: e.harmless}
 }
 
-// NoteNoCluster records that no Cluster owns a control plane. Such a control plane is in no wave.
-func (q *Queue) NoteNoCluster(cp *controlplanev1.RKE2ControlPlane) {
-	if q == nil {
-		return
-	}
-	q.Note(cp, Idle)
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.entry(cp).hasNoCluster = true
-}
-
 // loaded returns the entry of a control plane with its Record. Only this manager writes Records, so the memory is never behind.
 func (q *Queue) loaded(cp *controlplanev1.RKE2ControlPlane, now time.Time) *entry {
 	e := q.entry(cp)
 	if e.Record.Revision == 0 {
 		e.Record = storedRecord(cp, now)
 	}
+	e.identify(cp)
+	return e
+}
+
+// identify sets what the Member takes from the object.
+func (e *entry) identify(cp *controlplanev1.RKE2ControlPlane) {
 	revision := strconv.FormatInt(e.Record.Revision, 10)
 	e.Name = cp.Namespace + "/" + cp.Name
 	e.Wave = desired.Order(cp)
 	e.Passed = cp.Annotations[controlplanev1.PassWaveAnnotation] == revision
 	e.PassesStops = cp.Annotations[controlplanev1.PassStopAnnotation] == revision
-	return e
 }
 
 // Watched reports whether the next observation of a control plane has to include its health checks.
@@ -195,7 +196,7 @@ func (q *Queue) Watched(cp *controlplanev1.RKE2ControlPlane) bool {
 	return q.entry(cp).result.Watched
 }
 
-// Waves returns the state of a control plane between the waves.
+// Waves returns the state of a control plane in its fleet.
 func (q *Queue) Waves(cp *controlplanev1.RKE2ControlPlane) model.Waves {
 	if desired.IsUnlimited(cp) {
 		return model.Waves{}
@@ -219,8 +220,12 @@ func (q *Queue) wavesOf(e *entry) model.Waves {
 			revision = e.Record.Revision
 		}
 		namespace, name, _ := strings.Cut(whom, "/")
+		unnamed := fmt.Sprint("wave ", h.Wave)
+		if q.FleetOf != nil {
+			unnamed = "outside of the fleet"
+		}
 		return model.WaveHold{
-			ControlPlane: cmp.Or(h.Blocker, fmt.Sprint("wave ", h.Wave)), Message: prefix + h.Text(wave.Barrier{Soak: q.Soak}),
+			ControlPlane: cmp.Or(h.Blocker, unnamed), Message: prefix + h.Text(q.barrier()),
 			Unblock: fmt.Sprintf("%s; to continue without the control plane: kubectl annotate --overwrite -n %s rke2controlplane %s %s=%d",
 				h.Remedy(), namespace, name, key, revision),
 		}
@@ -228,25 +233,50 @@ func (q *Queue) wavesOf(e *entry) model.Waves {
 	waitsFor := describe("the rollout waits because ", e.result.Hold)
 	waitsFor.NeedsOperator = e.result.NeedsOperator
 	waitsFor.IsStopped = e.result.Hold.Reason >= wave.Failing || e.result.NeedsOperator || e.result.Hold.IsOverdue
-	return model.Waves{WaitsFor: waitsFor, Stops: describe("later waves are stopped because ", e.result.Stops), WithoutLimit: q.Limit == 0}
+	return model.Waves{
+		WaitsFor: waitsFor, Stops: describe("later waves are stopped because ", e.result.Stops), WithoutLimit: q.Limit == 0,
+		Fleet: e.fleet, Excluded: e.excluded,
+	}
 }
 
-// judge asks the barrier about all control planes, and returns those whose last observation no longer matches.
-func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order int64) int, now time.Time) []client.ObjectKey {
-	members, planes := make([]wave.Member, 0, len(all)), make([]*controlplanev1.RKE2ControlPlane, 0, len(all))
-	for _, cp := range all {
-		e := q.loaded(cp, now.UTC())
-		e.Current = e.recorded >= cp.Generation
-		e.Ready = desired.HasSlot(cp) || (e.use == Waiting && free(e.Wave) > 0)
+func (q *Queue) barrier() wave.Barrier {
+	return wave.Barrier{Soak: q.Soak, HasFleets: q.FleetOf != nil}
+}
+
+// judge asks the barrier about a fleet, and returns the control planes whose last observation no longer matches.
+func (q *Queue) judge(c *census, now time.Time) []client.ObjectKey {
+	members, planes := make([]wave.Member, 0, len(c.all)), make([]*controlplanev1.RKE2ControlPlane, 0, len(c.all))
+	for _, cp := range c.all {
+		e := q.entry(cp)
+		if q.covers(cp) {
+			q.loaded(cp, now.UTC())
+			e.Current = e.recorded >= cp.Generation
+			e.Ready = desired.HasSlot(cp) || (e.use == Waiting && c.free(e.Wave) > 0)
+		} else {
+			c.shards[e.shard].see(cp, e, now)
+		}
 		if isUnborn := e.Record.Revision == 0 && !scope.Initialized(cp); !e.hasNoCluster && !isUnborn {
-			members = append(members, e.Member)
+			m := e.Member
+			m.Record.Wait = q.inFleet(m.Record.Wait, c.name)
+			members = append(members, m)
 			planes = append(planes, cp)
 		}
 	}
 	var outdated []client.ObjectKey
-	for i, result := range (wave.Barrier{Soak: q.Soak}).Judge(members, now.UTC()) {
-		if q.apply(planes[i], result, now) {
-			outdated = append(outdated, client.ObjectKeyFromObject(planes[i]))
+	for i, result := range q.barrier().Judge(members, now.UTC()) {
+		cp := planes[i]
+		e := q.entry(cp)
+		if !q.covers(cp) {
+			e.result = result
+			continue
+		}
+		// Other shards see from the status that a control plane has entered the queue, and need the quiet time for that.
+		enters := len(c.shards) > 0 && e.result.Hold.Blocks() && !result.Hold.Blocks()
+		if enters {
+			e.since = now
+		}
+		if q.apply(cp, result, now) || enters {
+			outdated = append(outdated, client.ObjectKeyFromObject(cp))
 		}
 	}
 	return outdated

@@ -170,14 +170,20 @@ func (s *Scope) loadConfig(ctx context.Context, c client.Reader, m *clusterv1.Ma
 	return nil
 }
 
-// ownerCluster returns the Cluster that the owner reference names.
-func ownerCluster(ctx context.Context, c client.Reader, cp *controlplanev1.RKE2ControlPlane) (*clusterv1.Cluster, error) {
+// OwnerName returns the name of the Cluster that the owner reference names, empty for none.
+func OwnerName(cp *controlplanev1.RKE2ControlPlane) string {
 	name := ""
 	for _, ref := range cp.OwnerReferences {
 		if ref.Kind == "Cluster" && strings.HasPrefix(ref.APIVersion, clusterv1.GroupVersion.Group+"/") {
 			name = ref.Name
 		}
 	}
+	return name
+}
+
+// ownerCluster returns the Cluster that the owner reference names.
+func ownerCluster(ctx context.Context, c client.Reader, cp *controlplanev1.RKE2ControlPlane) (*clusterv1.Cluster, error) {
+	name := OwnerName(cp)
 	if name == "" {
 		return nil, fmt.Errorf("control plane %s/%s: %w", cp.Namespace, cp.Name, ErrNoCluster)
 	}

@@ -23,6 +23,7 @@ const (
 	colReady        = "READY"
 	colTolerance    = "TOL"
 	colSlot         = "PLACE"
+	colFleet        = "FLEET"
 	colWave         = "WAVE"
 	colSnapshot     = "SNAP"
 	colCert         = "CERT"
@@ -39,6 +40,9 @@ func (t *Table) columns() []string {
 	if t.hasWaves {
 		out = slices.Insert(out, slices.Index(out, colState)+1, colWave)
 	}
+	if t.hasFleets {
+		out = slices.Insert(out, slices.Index(out, colState)+1, colFleet)
+	}
 	if t.Namespaces {
 		return append([]string{colNamespace}, out...)
 	}
@@ -53,7 +57,7 @@ func (t *Table) Same(a, b Cluster, now time.Time) bool {
 // cells returns the printable cells of a cluster by column. Only the message can be empty.
 func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	all := map[string]string{
-		colNamespace: c.Namespace, colName: c.Name, colControlPlane: c.ControlPlane,
+		colNamespace: c.Namespace, colName: c.Name, colControlPlane: c.ControlPlane, colFleet: c.Fleet,
 		colState:   string(c.State) + mark(c.NeedsOperator, "!") + mark(c.HasSlot, "*"),
 		colVersion: shortVersions(c), colSlot: mark(c.HasSlot, "yes"), colRule: c.Rule,
 		colSnapshot: age(c.NewestSnapshotAt, now) + mark(c.SnapshotOverdue, "!"),
@@ -152,26 +156,30 @@ type Summary struct {
 	NeedOperator int `json:"needOperator"`
 	InProgress   int `json:"inProgress"`
 	Ready        int `json:"ready"`
-	// Slots is the number of rollouts that have a rollout slot.
+	// Slots is the number of rollouts that have a rollout slot, in all fleets.
 	Slots int `json:"places"`
-	// Waves are in ascending order, and empty without waves.
+	// Waves are sorted by fleet and number, and empty without waves.
 	Waves []WaveSummary `json:"waves,omitzero"`
 	// KeysUnchecked is true if KeysUnchecked is true for a cluster.
 	KeysUnchecked bool `json:"keysUnchecked,omitzero"`
 }
 
-// WaveSummary counts the clusters of one wave.
+// WaveSummary counts the clusters of one wave of one fleet.
 type WaveSummary struct {
-	Wave         int64 `json:"wave"`
-	Total        int   `json:"total"`
-	NeedOperator int   `json:"needOperator"`
-	Ready        int   `json:"ready"`
+	Fleet        string `json:"fleet,omitzero"`
+	Wave         int64  `json:"wave"`
+	Total        int    `json:"total"`
+	NeedOperator int    `json:"needOperator"`
+	Ready        int    `json:"ready"`
 }
 
 func (s *Summary) addToWave(c Cluster) {
-	i, found := slices.BinarySearchFunc(s.Waves, *c.Wave, func(w WaveSummary, wave int64) int { return cmp.Compare(w.Wave, wave) })
+	empty := WaveSummary{Fleet: c.Fleet, Wave: *c.Wave}
+	i, found := slices.BinarySearchFunc(s.Waves, empty, func(a, b WaveSummary) int {
+		return cmp.Or(cmp.Compare(a.Fleet, b.Fleet), cmp.Compare(a.Wave, b.Wave))
+	})
 	if !found {
-		s.Waves = slices.Insert(s.Waves, i, WaveSummary{Wave: *c.Wave})
+		s.Waves = slices.Insert(s.Waves, i, empty)
 	}
 	w := &s.Waves[i]
 	w.Total++
@@ -182,13 +190,25 @@ func (s *Summary) addToWave(c Cluster) {
 	}
 }
 
-// wavesText returns a sentence with the progress of each wave.
+// maxFleets is the number of fleets whose waves the text of a Summary shows.
+const maxFleets = 3
+
+// wavesText returns a sentence for each fleet with the progress of its waves. Fleets that need an operator come first,
+// and then those that are not ready.
 func (s Summary) wavesText() string {
-	var parts []string
+	parts, urgency := map[string][]string{}, map[string]int{}
 	for _, w := range s.Waves {
-		parts = append(parts, fmt.Sprintf("%d/%d in wave %d%s", w.Ready, w.Total, w.Wave, mark(w.NeedOperator > 0, " (!)")))
+		parts[w.Fleet] = append(parts[w.Fleet], fmt.Sprintf("%d/%d in wave %d%s", w.Ready, w.Total, w.Wave, mark(w.NeedOperator > 0, " (!)")))
+		urgency[w.Fleet] = max(urgency[w.Fleet], min(w.Total-w.Ready, 1)+min(w.NeedOperator, 1))
 	}
-	return mark(len(parts) > 0, " Ready: "+strings.Join(parts, ", ")+".")
+	fleets := slices.SortedFunc(maps.Keys(parts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(urgency[b], urgency[a]), cmp.Compare(a, b))
+	})
+	var text strings.Builder
+	for _, name := range fleets[:min(len(fleets), maxFleets)] {
+		text.WriteString(" Ready" + mark(len(fleets) > 1 && name != "", " in fleet "+explain.Printable(name)) + ": " + strings.Join(parts[name], ", ") + ".")
+	}
+	return text.String() + mark(len(fleets) > maxFleets, fmt.Sprintf(" Further fleets: %d.", len(fleets)-maxFleets))
 }
 
 // Summarize returns the Summary of clusters.

@@ -55,6 +55,8 @@ type Cluster struct {
 	FailureTolerance *int32 `json:"failureTolerance,omitzero"`
 	// HasSlot is true while the rollout has one of a limited number of rollout slots.
 	HasSlot bool `json:"hasPlace"`
+	// Fleet is the group of clusters that share waves and rollout slots, empty if the manager has one fleet.
+	Fleet string `json:"fleet,omitzero"`
 	// Wave is nil if the manager has no waves, and for a control plane with the order unlimited.
 	Wave *int64 `json:"wave,omitzero"`
 
@@ -112,7 +114,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 	s := &cp.Status
 	c := Cluster{
 		Namespace: cp.Namespace, Name: clusterName(cp), ControlPlane: cp.Name,
-		Version: cp.Spec.Version, Versions: s.Versions, Waits: s.Waits, Object: cp,
+		Version: cp.Spec.Version, Versions: s.Versions, Waits: s.Waits, Fleet: s.Fleet, Object: cp,
 		Replicas: Replicas{
 			Desired: cp.Spec.ReplicasOrDefault(), Current: ptr.Deref(s.Replicas, 0), Ready: ptr.Deref(s.ReadyReplicas, 0),
 		},
@@ -176,7 +178,7 @@ func clusterName(cp *controlplanev1.RKE2ControlPlane) string {
 	return cmp.Or(cp.Labels[clusterv1.ClusterNameLabel], cp.Name)
 }
 
-// Compare orders the clusters that need an operator first, then by State, wave, namespace and name.
+// Compare orders the clusters that need an operator first, then by State, fleet, wave, namespace and name.
 func Compare(a, b Cluster) int {
 	if a.NeedsOperator != b.NeedsOperator {
 		if a.NeedsOperator {
@@ -185,7 +187,8 @@ func Compare(a, b Cluster) int {
 		return 1
 	}
 	return cmp.Or(
-		cmp.Compare(slices.Index(states, a.State), slices.Index(states, b.State)), cmp.Compare(ptr.Deref(a.Wave, 0), ptr.Deref(b.Wave, 0)),
+		cmp.Compare(slices.Index(states, a.State), slices.Index(states, b.State)),
+		cmp.Compare(a.Fleet, b.Fleet), cmp.Compare(ptr.Deref(a.Wave, 0), ptr.Deref(b.Wave, 0)),
 		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ControlPlane, b.ControlPlane),
 	)
 }

@@ -14,8 +14,8 @@ type Table struct {
 	Namespaces, Wide bool
 
 	widths map[string]int
-	// hasWaves is decided with the first heading.
-	hasWaves bool
+	// hasWaves and hasFleets are decided with the first heading.
+	hasWaves, hasFleets bool
 }
 
 const (
@@ -31,6 +31,8 @@ func (t *Table) IsNew() bool { return t.widths == nil }
 func (t *Table) Lines(clusters []Cluster, now time.Time, limit int) []string {
 	if t.IsNew() {
 		t.hasWaves = slices.ContainsFunc(clusters, func(c Cluster) bool { return c.Wave != nil })
+		// A fleet of one namespace adds nothing to the column of the namespace.
+		t.hasFleets = slices.ContainsFunc(clusters, func(c Cluster) bool { return c.Fleet != "" && !strings.Contains(c.Fleet, "/") })
 	}
 	rows := []map[string]string{{}}
 	columns := t.columns()
@@ -78,7 +80,7 @@ func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
 	}
 	shorten(colNamespace, leastName)
 	shorten(colName, leastName+len("-0000"))
-	for _, column := range []string{colRule, colControlPlane, colSlot, colReady, colCert, colSnapshot, colTolerance, colVersion, colSince, colWave} {
+	for _, column := range []string{colRule, colControlPlane, colSlot, colReady, colCert, colSnapshot, colTolerance, colVersion, colSince, colFleet, colWave} {
 		if i := slices.Index(columns, column); i >= 0 && excess > 0 {
 			columns = slices.Delete(columns, i, i+1)
 			excess = excess - widths[column] - len(gap)

@@ -22,14 +22,17 @@ func reportedSlot(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 
 // reportedWaves returns the state between the waves that the status of a control plane shows.
 func reportedWaves(cp *controlplanev1.RKE2ControlPlane) model.Waves {
-	var out model.Waves
+	out := model.Waves{Fleet: cp.Status.Fleet}
 	for _, w := range cp.Status.Waits {
 		for _, b := range w.Blockers {
 			hold := model.WaveHold{ControlPlane: b.Name, Message: w.Message, Unblock: b.Unblock, NeedsOperator: w.NeedsOperator, IsStopped: len(w.Remedies) > 0}
-			if b.Kind == model.BlockerEarlierWave {
+			switch {
+			case b.Kind == model.BlockerEarlierWave:
 				out.WaitsFor = hold
-			} else if w.Rule == plan.StopLaterWaves {
+			case w.Rule == plan.StopLaterWaves:
 				out.Stops = hold
+			case w.Rule == plan.WaitForRolloutSlot && b.Kind != model.BlockerFlag:
+				out.Excluded = model.Exclusion{Kind: b.Kind, Name: b.Name, Message: w.Message, Unblock: b.Unblock, NeedsOperator: w.NeedsOperator}
 			}
 		}
 	}

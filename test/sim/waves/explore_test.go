@@ -32,6 +32,10 @@ var runs = map[string]Options{
 	"a fix, then an item":        {Waves: two, Commits: []Commit{all(Bad), first(Good), add(Good)}},
 	"the canary vanishes":        {Waves: two, Commits: []Commit{all(Bad), add(Good)}, Faults: Vanishing, MaxFaults: 1, Operator: true},
 	"a good canary vanishes":     {Waves: two, Commits: []Commit{all(Good)}, Faults: Vanishing | Restarts, MaxFaults: 2, Operator: true},
+	"the canary changes fleets":  {Waves: two, Commits: []Commit{all(Bad), add(Good)}, Faults: Regrouping, MaxFaults: 1, Operator: true},
+	"shards, a fix":              {Waves: two, Shards: true, Commits: []Commit{all(Bad), all(Good)}},
+	"shards, an outage":          {Waves: two, Shards: true, Commits: []Commit{all(Bad)}, Faults: Outages, MaxFaults: 1},
+	"shards, a promotion":        {Waves: two, Shards: true, Commits: []Commit{first(Good), later(Good)}, Faults: Outages | Troubles, MaxFaults: 2},
 	"version":                    {Waves: two, Kind: Version, Commits: []Commit{all(Bad), all(Good)}},
 	"only the later wave":        {Waves: two, Commits: []Commit{later(Good)}, Faults: usual, MaxFaults: 1},
 	"promotion":                  {Waves: two, Commits: []Commit{first(Good), later(Good)}, Faults: usual, MaxFaults: 1},
@@ -105,6 +109,7 @@ func TestMutationsAreCaught(t *testing.T) {
 		"a late commit is missed":   {"good, then bad", Manager{Ignores: wave.MayArrive}, BadChangeStops},
 		"there is no soak time":     {"good", Manager{Ignores: wave.Soaking}, EarlierWavesFirst},
 		"an old proof is enough":    {"promotion", Manager{Ignores: wave.LastLook}, TroubleStops},
+		"an old report is enough":   {"shards, a promotion", Manager{TrustsOldReports: true}, TroubleStops},
 		"noise is a failure":        {"noise", distorting(func(m *wave.Member) { m.Watch.Loops = m.Watch.Last.Health == wave.Unhealthy }), NoiseIsNoFailure},
 	} {
 		t.Run(name, func(t *testing.T) {

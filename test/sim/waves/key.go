@@ -20,7 +20,7 @@ func (w world) key() string {
 	k := &keyWriter{now: w.now, bytes: []byte{w.commits, w.lag, w.faults}}
 	for i := range w.clusters {
 		if c := &w.clusters[i]; c.isGone {
-			k.flags(true)
+			k.flags(true, c.isElsewhere)
 		} else {
 			k.cluster(c, w)
 		}
@@ -49,6 +49,11 @@ func (k *keyWriter) cluster(c *cluster, w world) {
 	}
 	k.record(&m.Record)
 	k.record(&c.stored)
+	if r := &c.report; r.Shard != "" {
+		k.flags(c.hasNoManager, r.Waits, r.Complete, r.Watched, r.NeedsOperator, r.Soaked, r.IsDown, r.Asks != "")
+		k.bytes = append(k.bytes, byte(r.Health), byte(len(r.Running)))
+		k.age(r.HealthyAt, 1)
+	}
 }
 
 func (k *keyWriter) record(r *wave.SettingsRecord) {

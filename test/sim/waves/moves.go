@@ -20,6 +20,8 @@ const (
 	TroubleStops Invariant = "a lasting problem of an earlier wave stops later waves"
 	// NoiseIsNoFailure means that noise neither ends a completed soak time, nor lets a good change need an operator.
 	NoiseIsNoFailure Invariant = "noise is no failure"
+	// FleetsStayApart means that no wait names a cluster of another fleet.
+	FleetsStayApart Invariant = "no wait names another fleet"
 	// NoWatchAtRest means that no cluster is watched unless a later wave waits.
 	NoWatchAtRest Invariant = "no idle cluster is watched"
 	// NoDeadEnd means that all commits can still take effect. An operator passes a change only if Drover asks.
@@ -90,16 +92,18 @@ func (x *expansion) expand(w world) {
 		isTools := c.git.harms() && !c.isDue && c.member.Wave == x.Waves[0]
 		x.event(isTools && c.spec.harms(), "is rolled back", i, func(_ *world, c *cluster) { c.hasShownHarm = true; c.edit(c.released) })
 		x.event(isTools && !c.spec.harms() && x.Retries, "is tried again", i, func(_ *world, c *cluster) { c.edit(c.git) })
-		x.event(c.isStale, "is reconciled", i, func(w *world, c *cluster) {
+		x.event(c.isStale && !c.hasNoManager, "is reconciled", i, func(w *world, c *cluster) {
 			wasSoaked := c.member.Watch.Soaked && c.edits == 0
 			x.reconcile(i, c, w.now)
 			x.expect(NoiseIsNoFailure, !isOnlyNoisy || !wasSoaked || c.member.Watch.Soaked)
 		})
 		x.rollOut(i)
 		x.troubles(i)
+		x.outages(i)
 		x.pass(i)
 		x.expect(NoiseIsNoFailure, !isOnlyNoisy || (c.result.Stops.Reason == wave.Open && !c.result.NeedsOperator))
-		x.expect(NoWatchAtRest, !c.result.Watched || w.any(func(c cluster) bool { return c.member.Watch.Last.Waits }))
+		x.expect(FleetsStayApart, !w.any(func(e cluster) bool { return e.isElsewhere && e.member.Name == c.result.Hold.Blocker }))
+		x.expect(NoWatchAtRest, !c.result.Watched || w.any(func(c cluster) bool { return c.member.Watch.Last.Waits || c.report.Waits }))
 	}
 }
 
@@ -146,7 +150,7 @@ func (c Commit) reaches(wave int64) bool { return c.First <= wave && wave <= c.L
 // time, unless the commit changes the version.
 func (x *expansion) mayTick() bool {
 	isLate := x.from.lag+1 >= soakTicks && (x.Kind != Version || x.from.commits > 1)
-	return !x.from.any(func(c cluster) bool { return c.isStale || (c.isDue && isLate) })
+	return !x.from.any(func(c cluster) bool { return (c.isStale && !c.hasNoManager) || (c.isDue && isLate) })
 }
 
 func passTime(w *world, _ *cluster) {
@@ -173,6 +177,9 @@ func (x *expansion) rollOut(i int) {
 	c := &x.from.clusters[i]
 	isOpen := c.member.Watch.Last.Waits && (c.result.Hold.Reason == wave.Open || c.result.Hold.Reason == x.manager.Ignores)
 	isUnavailable := c.isStale || c.paused || c.offline
+	if c.hasNoManager {
+		return
+	}
 	isHeld := c.followsSchedule() && !isOpen
 	if c.spec == c.runs || isUnavailable || isHeld {
 		return
@@ -220,6 +227,16 @@ func (x *expansion) pass(i int) {
 	}
 }
 
+// outages stops and starts the manager of a canary. The explorations with outages have one canary.
+func (x *expansion) outages(i int) {
+	c := x.from.clusters[i]
+	x.fault(Outages, c.member.Wave == x.Waves[0] && !c.hasNoManager, "loses its manager", i, func(_ *world, c *cluster) {
+		x.forget(i, c)
+		c.hasNoManager = true
+	})
+	x.event(c.hasNoManager, "has a manager again", i, func(_ *world, c *cluster) { c.hasNoManager, c.isStale = false, true })
+}
+
 // troubles begins and ends the problems that have nothing to do with a change. Only a watch notices a failed workload.
 func (x *expansion) troubles(i int) {
 	c := x.from.clusters[i]
@@ -241,6 +258,9 @@ func (x *expansion) troubles(i int) {
 	mayVanish := c.member.Wave == x.Waves[0] && x.from.commits > 0 && x.from.isCalm()
 	x.fault(Vanishing, mayVanish, "vanishes", i, func(_ *world, c *cluster) {
 		c.isGone, c.member.Watch, c.result = true, wave.Watch{}, wave.Result{}
+	})
+	x.fault(Regrouping, mayVanish, "joins another fleet", i, func(_ *world, c *cluster) {
+		c.isGone, c.isElsewhere, c.member.Watch, c.result = true, true, wave.Watch{}, wave.Result{}
 	})
 	x.event(hasLater && !isFine, "recovers", i, func(_ *world, c *cluster) {
 		c.broken, c.offline, c.paused, c.troubleLasts, c.isStale = false, false, false, false, true

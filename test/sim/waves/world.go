@@ -1,7 +1,8 @@
 // Package waves is a model of a small fleet around the barrier of package wave, and explores all states of the model.
 //
 // The model has commits that reach the clusters one by one, a list with a bad item whose harm shows late, rollbacks,
-// canaries that vanish, noise, pauses, lost connections, failures and restarts of the manager. One rollout is one step,
+// canaries that vanish, noise, pauses, lost connections, failures and restarts of the manager. A canary may join
+// another fleet, or belong to a second manager that stops. The clocks of the managers agree. One rollout is one step,
 // because the planner's explorer covers the servers. The model knows the truth about each cluster, and the barrier knows
 // only what a manager has observed.
 package waves
@@ -70,6 +71,10 @@ const (
 	Noise
 	// Vanishing is a canary that is deleted, moved or given the order unlimited.
 	Vanishing
+	// Regrouping is a canary whose Namespace gets the label of another fleet.
+	Regrouping
+	// Outages are those of the manager of the first wave, with Options.Shards.
+	Outages
 )
 
 // Options describe one exploration.
@@ -79,6 +84,8 @@ type Options struct {
 	Kind  Kind
 	// Commits are made in this order, each at any moment after the one before has reached all its clusters.
 	Commits []Commit
+	// Shards is true if the first wave has a manager of its own.
+	Shards bool
 	// Retries is true if a tool applies a change again that it has rolled back.
 	Retries bool
 	// Operator is true if a person passes a harmless change when Drover asks.
@@ -104,7 +111,9 @@ type truth struct {
 	watchedFor int8
 	// A trouble has lasted once a tick has passed.
 	broken, offline, paused, troubleLasts bool
-	isGone, isNoisy                       bool
+	// isElsewhere is true for a cluster that is gone to another fleet, and hasNoManager while its shard is down.
+	isElsewhere, hasNoManager bool
+	isGone, isNoisy           bool
 	// isStale is true if the cluster has changed since its last reconcile.
 	isStale bool
 	// edits is the number of changes of the spec that the Record lacks, up to 2.
@@ -118,6 +127,8 @@ type cluster struct {
 	result wave.Result
 	// stored is the Record in the API, which is not written during a pause.
 	stored wave.SettingsRecord
+	// report is the stored Report, only with Options.Shards.
+	report wave.Report
 }
 
 type world struct {
@@ -155,12 +166,19 @@ func (o Options) settings(cluster int, v Value) wave.Settings {
 	return out
 }
 
+func (o Options) reportOf(m *wave.Member) wave.Report {
+	if !o.Shards {
+		return wave.Report{}
+	}
+	return m.Report("writer", map[string]time.Time{"reader": m.Watch.Last.At})
+}
+
 func (o Options) start() world {
 	w := world{faults: o.MaxFaults, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
 	for i, number := range o.Waves {
 		m := wave.Member{Name: strconv.Itoa(i), Wave: number, Current: true, Record: wave.NewRecord(o.settings(i, Old), 0, time.Time{})}
 		m.See(o.settings(i, Old), wave.Sample{At: w.now.Add(-soak), Complete: true}, soak)
-		w.clusters = append(w.clusters, cluster{truth: truth{age: soakTicks, watchedFor: -1}, member: m, stored: m.Record})
+		w.clusters = append(w.clusters, cluster{truth: truth{age: soakTicks, watchedFor: -1}, member: m, stored: m.Record, report: o.reportOf(&m)})
 	}
 	return w
 }

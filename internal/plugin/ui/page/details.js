@@ -66,6 +66,7 @@ function facts(c) {
     entry("Voters that can fail", summary.tolerance(c)),
     entry("Newest snapshot", summary.snapshot(c)),
     entry("Certificates", summary.certificates(c)),
+    entry("Fleet", c.fleet ?? false),
     entry("Wave", c.wave !== undefined && String(c.wave)),
     entry("Concurrent rollouts", c.hasPlace && "has a slot"),
   ];

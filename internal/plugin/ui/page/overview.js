@@ -34,7 +34,8 @@ function matches(c, words) {
   const wave = c.wave === undefined ? "" : `wave:${c.wave}`;
   const versions = (c.versions ?? []).map((v) => v.version);
   const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, slot, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();
-  return words.every((word) => word === wave || text.includes(word));
+  const fleet = c.fleet ? `fleet:${c.fleet}`.toLowerCase() : "";
+  return words.every((word) => word === wave || word === fleet || text.includes(word));
 }
 
 /**

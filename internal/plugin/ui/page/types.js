@@ -18,6 +18,7 @@
  * @property {{ desired: number, current: number, ready: number, upToDate?: number }} replicas
  * @property {number} [failureTolerance]
  * @property {boolean} hasPlace
+ * @property {string} [fleet]
  * @property {number} [wave]
  * @property {Member[]} [members]
  * @property {string} [newestSnapshotAt]
