@@ -34,6 +34,7 @@ var texts = []string{
 	"EndpointOutage.Problem", "EndpointOutage.Through",
 	"Etcd.Leaderless", "Etcd.Path",
 	"ExcludeFromLoadBalancers.Machine",
+	"Exclusion.Kind", "Exclusion.Message", "Exclusion.Name", "Exclusion.Unblock",
 	"Fact.Reason", "FailingCheck.Name", "FailingCheck.Problem",
 	"Health.LastRestart", "Health.Restarts",
 	"Hook.Name", "Hook.Owner",
@@ -68,7 +69,7 @@ var texts = []string{
 	"VirtualIP.Candidates", "VirtualIP.Holder", "VirtualIP.Identity", "VirtualIP.Lease", "VirtualIP.Namespace", "VirtualIP.Problem", "VirtualIP.Term",
 	"VirtualIP.Unmanaged",
 	"Wait.Cause", "Wait.Machine", "Wait.Message", "Wait.Remedies", "Wait.Rule",
-	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock",
+	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock", "Waves.Fleet",
 	"WorkerQueue.Next", "WorkerWait.Cause", "WorkerWait.Machine", "WorkerWait.Message",
 	"WorkloadRollout.Object", "WorkloadRollout.Revision",
 }

@@ -14,6 +14,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/test/need"
 )
 
 // shards are two managers of the same objects, each with its own clock. Manager a has the canary, and b has production.
@@ -113,6 +114,7 @@ func (s *shards) expectOpen(within time.Duration) {
 
 // withEachSkew runs a test with a clock of the canary's manager that is right, ahead and behind.
 func withEachSkew(t *testing.T, test func(*shards)) {
+	need.Time(t)
 	for _, skew := range []time.Duration{0, 5 * soak, -5 * soak} {
 		t.Run(fmt.Sprint(skew), func(t *testing.T) { test(newShards(t, 0, skew)) })
 	}

@@ -5,8 +5,10 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/labels"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/builder"
 )
 
 func TestWavesOfDifferentFleetsAreNotAddedUp(t *testing.T) {
@@ -27,4 +29,15 @@ func TestWavesOfDifferentFleetsAreNotAddedUp(t *testing.T) {
 	heading := func(c Cluster) []string { return strings.Fields((&Table{}).Lines([]Cluster{c}, now, 0)[0]) }
 	g.Expect(heading(in("shop"))[2:4]).To(Equal([]string{"FLEET", "WAVE"}))
 	g.Expect(heading(in("namespace/shop"))).NotTo(ContainElement("FLEET"))
+}
+
+func TestAControlPlaneWithoutAClusterShowsNoSlot(t *testing.T) {
+	cluster := builder.Cluster("shop", "demo", "demo-cp")
+	cp := builder.ControlPlane(cluster, "TestMachineTemplate", "small")
+	cp.Annotations = map[string]string{controlplanev1.RolloutPlaceAnnotation: "true"}
+	copied := cp.DeepCopy()
+	copied.Name = "copy"
+	planes, s := objects{keyOf(cp): cp, keyOf(copied): copied}, &Source{selector: labels.Everything()}
+	NewWithT(t).Expect(Summarize(s.clusters([]objects{planes, {keyOf(cluster): cluster}})).Slots).To(Equal(1))
+	NewWithT(t).Expect(Summarize(s.clusters([]objects{planes, nil})).Slots).To(Equal(2), "the user may not read Clusters")
 }

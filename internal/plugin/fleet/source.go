@@ -23,6 +23,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
 )
 
 // Filter chooses clusters. An empty field chooses all clusters.
@@ -169,7 +170,13 @@ func (s *Source) list(ctx context.Context, k kind) (objects, string, error) {
 
 // clusters returns the rows that the Filter chooses. The elements of all belong to s.kinds.
 func (s *Source) clusters(all []objects) []Cluster {
-	out, now := []Cluster{}, time.Now()
+	out, now, named := []Cluster{}, time.Now(), map[string]bool{}
+	for _, o := range all[1] {
+		if cluster, ok := o.(*clusterv1.Cluster); ok {
+			key, isOurs := scope.ControlPlaneOf(cluster)
+			named[key.String()] = named[key.String()] || isOurs
+		}
+	}
 	for _, o := range all[0] {
 		cp, ok := o.(*controlplanev1.RKE2ControlPlane)
 		if !ok {
@@ -192,6 +199,7 @@ func (s *Source) clusters(all []objects) []Cluster {
 		}
 		c := Describe(owner, cp, now)
 		c.KeysUnchecked = all[1] == nil
+		c.HasSlot = c.HasSlot && (c.KeysUnchecked || named[keyOf(cp)]) // a control plane without a Cluster has none
 		out = append(out, c)
 	}
 	slices.SortFunc(out, Compare)
