@@ -74,6 +74,8 @@ func TestChartEqualsTheManifests(t *testing.T) {
 		}
 	}
 	check("")
+	// With --reuse-values, an upgrade has only the values of the previous release.
+	check("{kubeconfigPolicy: null, runtimeExtension: null, networkPolicy: null}")
 	for _, object := range monitoring {
 		want[identity(&object)] = object.Object
 	}

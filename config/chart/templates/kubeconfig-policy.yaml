@@ -1,3 +1,3 @@
-{{- if .Values.kubeconfigPolicy.enabled }}
+{{- if (.Values.kubeconfigPolicy).enabled }}
 {{ .Files.Get "manifests/kubeconfig-policy.yaml" }}
 {{- end }}

@@ -28,7 +28,7 @@ The CRDs are not in a folder crds, because Helm never upgrades that folder.
     {{- include "drover.setAggregation" (list $.Values.aggregateRoles $object) }}
   {{- else if eq $object.kind "Deployment" }}
     {{- if eq $provider "control-plane-rke2" }}
-      {{- include "drover.setClientCA" (list $.Values.runtimeExtension.clientCAConfigMap $object) }}
+      {{- include "drover.setClientCA" (list ($.Values.runtimeExtension).clientCAConfigMap $object) }}
     {{- end }}
     {{- include "drover.setDeployment" (list $.Values $manager $object) }}
     {{- include "drover.refuseLostFlags" (list $ $object) }}
