@@ -60,12 +60,12 @@ func variableTable(t *testing.T, flags *pflag.FlagSet) string {
 			t.Fatalf("%s needs a flag of the manager, and a default for each variable", argument)
 		}
 		for _, use := range uses {
-			gate, variable, value := use[1], use[2], use[3]
+			gate, variable, value := use[1], use[2], strings.TrimSpace(use[3])
 			meaning := strings.TrimSuffix(sentenceEnd.Split(flags.Lookup(name).Usage, 2)[0], ".")
 			if gate != "" {
 				meaning = fmt.Sprintf("The feature gate %q, as in Cluster API", gate)
 			}
-			if value = strings.TrimSpace(value); value != "" {
+			if value != "" {
 				value = "`" + value + "`"
 			}
 			table += fmt.Sprintf("| `%s` | %s | `--%s` | %s | %s. |\n", variable, value, name, provider, pages.Markdown(meaning))

@@ -60,6 +60,7 @@ func flagsOf(d appsv1.Deployment) (managerFlags, error) {
 		}
 		return f.Set(flag.Name, value)
 	})
+	m.fleetLabel = strings.TrimSpace(m.fleetLabel)
 	return m, err
 }
 

@@ -30,18 +30,23 @@ var sharingChecks = []examination{
 
 var controlPlaneProvider = ourProviders[1:]
 
+// aggregationLabels end with the name of the role that gets the rights.
+var aggregationLabels = []string{
+	"rbac.authorization.k8s.io/aggregate-to-view", "rbac.authorization.k8s.io/aggregate-to-edit", "rbac.authorization.k8s.io/aggregate-to-admin",
+}
+
 func (i *installation) userRoles(ctx context.Context) []check.Finding {
 	list := &rbacv1.ClusterRoleList{}
 	if err := i.Client.List(ctx, list); err != nil {
 		return unknown("list ClusterRoles", err)
 	}
 	var open []string
-	for _, name := range []string{"view", "edit", "admin"} {
+	for _, label := range aggregationLabels {
 		aggregates := func(role rbacv1.ClusterRole) bool {
-			return migration.BelongsToDrover(role.Labels) && role.Labels["rbac.authorization.k8s.io/aggregate-to-"+name] == "true"
+			return migration.BelongsToDrover(role.Labels) && role.Labels[label] == "true"
 		}
 		if slices.ContainsFunc(list.Items, aggregates) {
-			open = append(open, name)
+			open = append(open, label[strings.LastIndex(label, "-")+1:])
 		}
 	}
 	if len(open) == 0 {
