@@ -38,7 +38,7 @@ type sharedManager struct {
 	process *os.Process
 }
 
-func startSharedManager(t *testing.T, env ...string) *sharedManager {
+func startSharedManager(t *testing.T, flags []string, env ...string) *sharedManager {
 	server := apiserver.Start(t, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}})
 	m := &sharedManager{WithT: NewWithT(t), t: t}
 	m.SetDefaultEventuallyTimeout(3 * time.Minute)
@@ -50,6 +50,7 @@ func startSharedManager(t *testing.T, env ...string) *sharedManager {
 	admin := &clientcmdapi.AuthInfo{ClientCertificateData: server.Config.CertData, ClientKeyData: server.Config.KeyData}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "--kubeconfig="+apiserver.Kubeconfig(t, server.Config, admin), "--provider=control-plane",
 		"--webhook-port=0", "--skip-crd-migration-phases=All", "--health-addr=127.0.0.1:0", "--diagnostics-address=127.0.0.1:0", "--insecure-diagnostics=true")
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Env = append(append(os.Environ(), asManager+"=1"), env...)
 	var log strings.Builder
 	cmd.Stdout, cmd.Stderr = &log, &log
@@ -57,7 +58,8 @@ func startSharedManager(t *testing.T, env ...string) *sharedManager {
 	m.process = cmd.Process
 	t.Cleanup(func() {
 		_ = cmd.Wait() // the end of the test kills the manager
-		if text := log.String(); t.Failed() {
+		if t.Failed() {
+			text := log.String()
 			t.Log(text[max(0, len(text)-5000):])
 		}
 	})
@@ -136,7 +138,7 @@ func (m *sharedManager) health(cp *controlplanev1.RKE2ControlPlane) func() (stri
 
 // In the manager's pod, one of the local files is the token that reads the Secrets of all teams.
 func TestKubeconfigNamesNothingOfTheManager(t *testing.T) {
-	m := startSharedManager(t)
+	m := startSharedManager(t, nil)
 	token, touched := filepath.Join(t.TempDir(), "token"), filepath.Join(t.TempDir(), "touched")
 	m.Expect(os.WriteFile(token, []byte("of-the-manager"), 0o600)).To(Succeed())
 	users := map[string]string{
@@ -158,4 +160,47 @@ func TestKubeconfigNamesNothingOfTheManager(t *testing.T) {
 	}
 	m.Expect(refused.credentials.Load()).To(BeNil(), "a request with a refused kubeconfig")
 	m.Expect(touched).NotTo(BeAnExistingFile())
+}
+
+// peakMemory returns the most memory that the manager has had, in MiB.
+func (m *sharedManager) peakMemory() int {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", m.process.Pid))
+	m.Expect(err).NotTo(HaveOccurred())
+	_, line, _ := strings.Cut(string(status), "VmHWM:")
+	var kib int
+	_, err = fmt.Sscan(line, &kib)
+	m.Expect(err).NotTo(HaveOccurred())
+	return kib >> 10
+}
+
+// The limit is that of docs/performance.md for 50 clusters. Timeouts are long, so that only the limits end the replies.
+func TestLargeRepliesLeaveTheManagerAlive(t *testing.T) {
+	const limit = 384
+	m := startSharedManager(t, []string{"--workload-call-timeout=25s"}, fmt.Sprintf("GOMEMLIMIT=%dMiB", limit), "GOGC=")
+	list := func(kind, item string, count int) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			_, err := fmt.Fprintf(w, `{"kind":"%sList","apiVersion":"v1","items":[{}`, kind)
+			for i := 0; i < count && err == nil; i++ {
+				_, err = io.WriteString(w, ","+item)
+			}
+			_, _ = io.WriteString(w, "]}")
+		}
+	}
+	padded := `{"metadata":{"annotations":{"a":"` + strings.Repeat("x", 200_000) + `"}}}`
+	var refused []*controlplanev1.RKE2ControlPlane
+	for i := range 12 {
+		nodes := list("Node", padded, 5000)
+		if i%3 == 0 {
+			nodes = list("Node", "{}", 500_000)
+		}
+		server := m.teamServer(map[string]http.HandlerFunc{"/api/v1/nodes": nodes, "/api/v1/namespaces/kube-system/pods": list("Pod", padded, 150)})
+		refused = append(refused, m.cluster(fmt.Sprint("team-", i%2), fmt.Sprint("c", i), server.kubeconfig("token: a")))
+	}
+	prod := m.cluster("other", "prod", m.teamServer(nil).kubeconfig("token: b"))
+	for _, cp := range refused {
+		m.Eventually(m.health(cp)).Should(HavePrefix("Drover refuses a reply"))
+	}
+	m.Eventually(m.health(prod)).Should(And(Not(BeEmpty()), Not(ContainSubstring("refuses"))))
+	t.Logf("the manager has needed %d MiB", m.peakMemory())
+	m.Expect(m.peakMemory()).To(BeNumerically("<", limit))
 }

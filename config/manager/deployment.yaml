@@ -52,8 +52,8 @@ spec:
               resource: limits.memory
               # Without a divisor the API server stores "0", which Argo CD reports as a difference.
               divisor: "1"
-        # With these three variables, Cluster API's ClusterCache detects the cluster that the
-        # manager runs in, and connects to that cluster internally.
+        # With these three variables, the manager detects the cluster that it
+        # runs in, and connects to that cluster internally.
         - name: POD_NAMESPACE
           valueFrom:
             fieldRef:

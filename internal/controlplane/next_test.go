@@ -1,19 +1,18 @@
 package controlplane
 
 import (
-	"context"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // A healthy control plane in its desired state is reconciled rarely. All others are
@@ -82,14 +81,14 @@ func TestNextReconcile(t *testing.T) {
 	}
 }
 
-// attempted is a ClusterCache that last tried to connect at a time.
+// attempted is a Monitor that last tried to connect at a time.
 type attempted struct {
 	unreachable
 	at time.Time
 }
 
-func (a attempted) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
-	return clustercache.HealthCheckingState{LastProbeTime: a.at}
+func (a attempted) Probes(client.ObjectKey) workload.Probes {
+	return workload.Probes{Last: a.at}
 }
 
 // After a restart, each cluster is observed once, with a connection, and not also before.
@@ -107,14 +106,14 @@ func TestObservationAwaitsFirstConnection(t *testing.T) {
 		"the connection failed":  {began(0), time.Now(), true, false},
 		"a new cluster":          {began(0), time.Time{}, false, false},
 		"no attempt in a minute": {began(connectionGrace), time.Time{}, true, false},
-		"without a ClusterCache": {nil, time.Time{}, true, false},
+		"without a Monitor":      {nil, time.Time{}, true, false},
 	} {
 		s := &scope.Scope{ControlPlane: &controlplanev1.RKE2ControlPlane{}, Cluster: &clusterv1.Cluster{}}
 		if c.initialized {
 			s.ControlPlane.Annotations = map[string]string{controlplanev1.InitializedAnnotation: "true"}
 		}
 		r := &Reconciler{Clusters: attempted{at: c.attempt}, watches: watches{started: c.started}}
-		if got := r.awaitsConnection(t.Context(), s); got != c.want {
+		if got := r.awaitsConnection(s); got != c.want {
 			t.Errorf("%s: waits %t", name, got)
 		}
 	}

@@ -1,23 +1,22 @@
 package controlplane
 
 import (
-	"context"
 	"errors"
 	"testing"
 
 	. "github.com/onsi/gomega"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/test/clustertest"
 )
 
 type neverProbed struct{}
 
-func (neverProbed) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
-	return clustercache.HealthCheckingState{}
+func (neverProbed) Probes(client.ObjectKey) workload.Probes {
+	return workload.Probes{}
 }
 
 // The status lists every outdated server, also if no server is to be replaced.

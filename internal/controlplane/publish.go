@@ -103,8 +103,8 @@ func isDeleted(s *scope.Scope) bool {
 // lastContact returns when the workload cluster was last observed. Between observations,
 // which are hours apart at rest, watches and the probe observe the cluster. After a failed
 // observation the probe no longer counts: an API server also answers the probe without etcd.
-func (r *Reconciler) lastContact(ctx context.Context, run run) time.Time {
-	contact := r.Clusters.GetHealthCheckingState(ctx, run.scope.ClusterKey()).LastProbeSuccessTime
+func (r *Reconciler) lastContact(run run) time.Time {
+	contact := r.Clusters.Probes(run.scope.ClusterKey()).LastSuccess
 	r.memory.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(m *reported) {
 		switch {
 		case run.observation.WorkloadObserved():

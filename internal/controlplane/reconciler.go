@@ -22,7 +22,6 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/util/errors"
 	"k8s.io/client-go/tools/events"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/cluster-api/util/finalizers"
 	"sigs.k8s.io/cluster-api/util/paused"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -62,9 +61,9 @@ type Keeper interface {
 	Run(ctx context.Context, s *scope.Scope) []upkeep.Problem
 }
 
-// Clusters is the required part of Cluster API's ClusterCache.
+// Clusters is the required part of the Monitor of connections.
 type Clusters interface {
-	GetHealthCheckingState(ctx context.Context, cluster client.ObjectKey) clustercache.HealthCheckingState
+	Probes(cluster client.ObjectKey) workload.Probes
 }
 
 // Reconciler reconciles RKE2ControlPlanes. A Reconciler is safe for concurrent
@@ -120,6 +119,8 @@ func timeout(ctx context.Context) time.Duration { return 9 * workload.TimeoutsOf
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout(ctx))
 	defer cancel()
+	ctx, done := workload.WithAccount(ctx, req.Namespace)
+	defer done()
 
 	cp, err := r.read(ctx, req.NamespacedName)
 	if err != nil || cp == nil {
@@ -168,7 +169,7 @@ func (r *Reconciler) read(ctx context.Context, key client.ObjectKey) (*controlpl
 }
 
 func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result, error) {
-	if after := r.untilObservation(ctx, s, time.Now()); after > 0 {
+	if after := r.untilObservation(s, time.Now()); after > 0 {
 		return ctrl.Result{RequeueAfter: after}, nil
 	}
 	// The rest may be over. Each action triggers the upkeep, which would check etcd each time.
@@ -181,7 +182,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	if !run.observed {
 		return ctrl.Result{}, run.err
 	}
-	outageMayBeOver := r.rememberOutage(ctx, s, run.observation)
+	outageMayBeOver := r.rememberOutage(s, run.observation)
 	r.Slots.Note(run.scope.ControlPlane, rolloutlimit.UseOf(run.observation, run.decision))
 	if r.Rest != nil && isIdle(run.decision) {
 		r.Rest(run.scope)
@@ -274,7 +275,7 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		Restarts:           plan.RestartOrder(run.observation),
 		ReplacementReasons: map[string][]string{},
 		Held:               plan.RolloutHeld(run.observation),
-		LastContact:        r.lastContact(ctx, run),
+		LastContact:        r.lastContact(run),
 		WorkerCertificates: r.workerCertificates(ctx, run.scope),
 	}
 	for _, m := range run.observation.Machines {

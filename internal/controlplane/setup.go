@@ -10,7 +10,6 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,7 +20,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 )
@@ -50,12 +48,12 @@ const (
 	upkeepDelay = 2 * time.Second
 )
 
-// awaitsConnection reports whether Drover has just started and the ClusterCache has not
-// tried to connect to an existing cluster yet. The ClusterCache reports a connection,
+// awaitsConnection reports whether Drover has just started and the Monitor has not
+// tried to connect to an existing cluster yet. The Monitor reports a connection,
 // but not a failure. An observation without a connection takes seconds.
-func (r *Reconciler) awaitsConnection(ctx context.Context, s *scope.Scope) bool {
+func (r *Reconciler) awaitsConnection(s *scope.Scope) bool {
 	hasJustStarted := r.watches.started != nil && time.Since(r.watches.started()) < connectionGrace
-	return hasJustStarted && s.InitializedOnRecord() && r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).LastProbeTime.IsZero()
+	return hasJustStarted && s.InitializedOnRecord() && r.Clusters.Probes(s.ClusterKey()).Last.IsZero()
 }
 
 // WorkloadChanged triggers a reconcile and the upkeep of a Cluster's control plane.
@@ -95,10 +93,9 @@ const (
 	lastRetry  = 30 * time.Second
 )
 
-// Source provides the events of connections to workload clusters. Cluster API's
-// ClusterCache is an implementation.
+// Source provides the events of Clusters whose connection has changed. The Monitor is an implementation.
 type Source interface {
-	GetClusterSource(controllerName string, mapFunc func(ctx context.Context, cluster client.Object) []ctrl.Request, opts ...clustercache.GetClusterSourceOption) source.Source
+	Source(requests handler.MapFunc) source.Source
 }
 
 // SetupWithManager registers the main controller, the upkeep controller and
@@ -118,9 +115,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 		WatchesRawSource(source.Channel(r.watches.upkeepWoken, enqueueAfter(upkeepDelay)))
 	if connections != nil {
 		r.watches.started = sync.OnceValue(time.Now)
-		b = b.WatchesRawSource(connections.GetClusterSource(controllerName, r.clusterToControlPlane,
-			clustercache.WatchForProbeFailure(report.ContactGrace)))
-		u = u.WatchesRawSource(connections.GetClusterSource(upkeepControllerName, r.clusterToControlPlane))
+		b = b.WatchesRawSource(connections.Source(r.clusterToControlPlane))
+		u = u.WatchesRawSource(connections.Source(r.clusterToControlPlane))
 	}
 	if r.Slots != nil {
 		r.Slots.Wake = func(ctx context.Context, key client.ObjectKey) { wake(ctx, r.watches.woken, key) }

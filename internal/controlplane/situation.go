@@ -24,12 +24,12 @@ type outageQueue struct {
 }
 
 // untilObservation returns how long a triggered reconcile is postponed.
-func (r *Reconciler) untilObservation(ctx context.Context, s *scope.Scope, now time.Time) time.Duration {
+func (r *Reconciler) untilObservation(s *scope.Scope, now time.Time) time.Duration {
 	key := client.ObjectKeyFromObject(s.ControlPlane)
 	last := r.memory.of(key)
 	in := situation{
-		now: now, starting: awaitsUpkeep(s, last) || r.awaitsConnection(ctx, s),
-		outage: last.outage || r.probeFailed(ctx, s), urgent: isUrgent(s), queuedUntil: last.queuedUntil,
+		now: now, starting: awaitsUpkeep(s, last) || r.awaitsConnection(s),
+		outage: last.outage || r.probeFailed(s), urgent: isUrgent(s), queuedUntil: last.queuedUntil,
 	}
 	r.outageQueue.mu.Lock()
 	defer r.outageQueue.mu.Unlock()
@@ -69,11 +69,11 @@ func awaitsUpkeep(s *scope.Scope, last reported) bool {
 
 // rememberOutage stores whether an observation has found an outage, and reports whether the outage may be over already.
 // A first failure may be that of one connection, such as the connection to a server that has left.
-func (r *Reconciler) rememberOutage(ctx context.Context, s *scope.Scope, observed model.Observation) (mayBeOver bool) {
+func (r *Reconciler) rememberOutage(s *scope.Scope, observed model.Observation) (mayBeOver bool) {
 	before, now := r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) {
 		m.unreachable = isUnreachable(observed)
 		// Under the lock, so that either this function or WorkloadRecovered sees the next successful probe.
-		m.outage = m.unreachable && r.probeFailed(ctx, s)
+		m.outage = m.unreachable && r.probeFailed(s)
 	})
 	if !now.unreachable || isDeleted(s) {
 		return false
@@ -91,8 +91,8 @@ func (r *Reconciler) WorkloadRecovered(ctx context.Context, cluster client.Objec
 	}
 }
 
-func (r *Reconciler) probeFailed(ctx context.Context, s *scope.Scope) bool {
-	return r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).ConsecutiveFailures > 0
+func (r *Reconciler) probeFailed(s *scope.Scope) bool {
+	return r.Clusters.Probes(s.ClusterKey()).Failures > 0
 }
 
 // isUrgent reports whether a user or another controller waits for Drover.

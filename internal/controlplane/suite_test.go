@@ -10,7 +10,6 @@ import (
 
 	"github.com/go-logr/logr"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -84,11 +83,11 @@ func unmanagedReconciler() *Reconciler {
 // unreachable has no connection, but may have had one.
 type unreachable struct{ clustertest.Unreachable }
 
-func (unreachable) GetHealthCheckingState(_ context.Context, key client.ObjectKey) clustercache.HealthCheckingState {
+func (unreachable) Probes(key client.ObjectKey) workload.Probes {
 	if at, ok := probeSuccesses.Load(key.Namespace); ok {
-		return clustercache.HealthCheckingState{LastProbeSuccessTime: at.(time.Time)}
+		return workload.Probes{LastSuccess: at.(time.Time)}
 	}
-	return clustercache.HealthCheckingState{}
+	return workload.Probes{}
 }
 
 // workloads makes up what is seen of workload clusters and lets actions fail,

@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/cluster-api/util/collections"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -20,13 +19,14 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // failedProbes is the number of failed health probes of every cluster.
 type failedProbes int
 
-func (n failedProbes) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
-	return clustercache.HealthCheckingState{ConsecutiveFailures: int(n)}
+func (n failedProbes) Probes(client.ObjectKey) workload.Probes {
+	return workload.Probes{Failures: int(n)}
 }
 
 func runningControlPlane(name string) *scope.Scope {
@@ -52,12 +52,12 @@ func TestFirstObservationAfterAnOutageIsQueued(t *testing.T) {
 	g, now, s := NewWithT(t), time.Now(), runningControlPlane("a")
 	r := &Reconciler{Clusters: failedProbes(5), outageQueue: outageQueue{free: now.Add(time.Minute)}}
 	unobserved := model.Observation{ControlPlane: model.ControlPlane{Initialized: true}}
-	r.rememberOutage(t.Context(), s, unobserved)
+	r.rememberOutage(s, unobserved)
 	r.Clusters = failedProbes(0)
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(Equal(time.Minute))
 	now = now.Add(time.Minute)
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero())
-	r.rememberOutage(t.Context(), s, unobserved)
+	r.rememberOutage(s, unobserved)
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
 }
 
@@ -132,7 +132,7 @@ func TestUrgentWorkIsNotQueued(t *testing.T) {
 // waitInOutageQueue triggers a reconcile and returns the time until the control plane is observed.
 func waitInOutageQueue(t *testing.T, r *Reconciler, s *scope.Scope, now time.Time) time.Duration {
 	t.Helper()
-	after := r.untilObservation(t.Context(), s, now)
+	after := r.untilObservation(s, now)
 	queuedUntil := max(0, r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).queuedUntil.Sub(now))
 	NewWithT(t).Expect(after).To(Equal(min(queuedUntil, unreachableInterval)))
 	return queuedUntil

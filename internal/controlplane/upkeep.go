@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 const (
@@ -41,6 +42,8 @@ const UpkeepFailedEvent = "UpkeepFailed"
 func (r *Reconciler) ReconcileUpkeep(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout(ctx))
 	defer cancel()
+	ctx, done := workload.WithAccount(ctx, req.Namespace)
+	defer done()
 	cp, err := r.read(ctx, req.NamespacedName)
 	if err != nil || cp == nil {
 		return ctrl.Result{}, err
@@ -52,7 +55,7 @@ func (r *Reconciler) ReconcileUpkeep(ctx context.Context, req ctrl.Request) (ctr
 	if err != nil || s.Paused() {
 		return ctrl.Result{}, err
 	}
-	if r.awaitsConnection(ctx, s) {
+	if r.awaitsConnection(s) {
 		return ctrl.Result{RequeueAfter: unreachableInterval}, nil
 	}
 	problems, now := r.Keeper.Run(ctx, s), time.Now()

@@ -1,25 +1,26 @@
 package manager
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 
 	"github.com/drover-project/drover/internal/controlplane"
 	"github.com/drover-project/drover/internal/controlplane/act"
 	"github.com/drover-project/drover/internal/controlplane/observe"
+	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	"github.com/drover-project/drover/internal/management/eventseries"
-	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/preflight"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/rotation"
@@ -37,14 +38,11 @@ const userAgent = "drover"
 // addControlPlane adds the control-plane controllers and their connections to
 // workload clusters.
 func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
-	watched := &monitor.Monitor{}
-	clusters, err := clustercache.SetupWithManager(ctx, mgr, o.connections(mgr.GetClient()),
-		controller.Options{MaxConcurrentReconciles: o.ClusterConcurrency, NewQueue: watched.NewQueue})
-	if err != nil {
+	kubeconfigs := &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
+	clusters := o.monitor(mgr, *kubeconfigs)
+	if err := clusters.SetupWithManager(mgr, controller.Options{MaxConcurrentReconciles: o.ClusterConcurrency}); err != nil {
 		return fmt.Errorf("failed to set up the connections to workload clusters: %w", err)
 	}
-	kubeconfigs := &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
-	clusters = responding{clusters}
 	members := etcd.NewPool(time.Now)
 	if err := mgr.Add(members); err != nil {
 		return fmt.Errorf("failed to set up the connections to etcd: %w", err)
@@ -57,6 +55,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
 		DryRuns: mgr.GetClient(), DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader(), o.bootstrapData()).Restore,
 	}
+	var err error
 	if observing.ManagementCA, err = caBundle(mgr.GetConfig()); err != nil {
 		return err
 	}
@@ -81,7 +80,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Slots:       queue,
 		Clusters:    clusters,
 		Rest:        connector.Rest,
-		SetAtRest:   watched.SetAtRest,
+		SetAtRest:   clusters.SetAtRest,
 		Recorder:    recorder,
 		WatchFilter: o.WatchFilter,
 		Operations:  kinds,
@@ -91,9 +90,8 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		EventDelay:     time.Second,
 		SyncPeriod:     o.ControlPlaneSyncPeriod,
 	}
-	watched.Connections = clusters
-	watched.Changed = r.WorkloadChanged
-	watched.Recovered = r.WorkloadRecovered
+	clusters.Changed = r.WorkloadChanged
+	clusters.Recovered = r.WorkloadRecovered
 	keeper.NodesChanged = r.WorkloadChanged
 	return errors.Join(r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency}), addPreflight(mgr, o, recorder))
 }
@@ -116,16 +114,17 @@ func caBundle(config *rest.Config) ([]byte, error) {
 	return only.CAData, nil
 }
 
-// connections returns the options for the connections to workload clusters.
-// Clusters of other control-plane providers get no connection.
-func (o Options) connections(secrets client.Reader) clustercache.Options {
-	return clustercache.Options{
-		SecretClient:     checkedKubeconfigs{secrets},
-		WatchFilterValue: o.WatchFilter,
-		ClusterFilter: func(cluster *clusterv1.Cluster) bool {
-			_, ok := scope.ControlPlaneOf(cluster)
-			return ok
-		},
-		Client: clustercache.ClientOptions{QPS: o.ClusterQPS, Burst: o.ClusterBurst, UserAgent: userAgent, Timeout: o.Timeouts.Total()},
+// monitor returns the connections to workload clusters.
+func (o Options) monitor(mgr ctrl.Manager, kubeconfigs workload.Kubeconfigs) *monitor.Monitor {
+	kubeconfigs.Adjust = func(config *rest.Config) {
+		config.QPS = cmp.Or(o.ClusterQPS, 20)
+		config.Burst = cmp.Or(o.ClusterBurst, 30)
+		config.Timeout = cmp.Or(o.Timeouts.Total(), workload.DialTimeout+workload.CallTimeout)
 	}
+	m := &monitor.Monitor{Clusters: mgr.GetClient(), Kubeconfigs: kubeconfigs, WatchFilter: o.WatchFilter, Management: mgr.GetConfig(), Grace: report.ContactGrace}
+	pod := metav1.ObjectMeta{Namespace: os.Getenv("POD_NAMESPACE"), Name: os.Getenv("POD_NAME"), UID: types.UID(os.Getenv("POD_UID"))}
+	if pod.Namespace != "" && pod.Name != "" && pod.UID != "" {
+		m.Pod = &pod
+	}
+	return m
 }

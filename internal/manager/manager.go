@@ -146,7 +146,7 @@ func New(ctx context.Context, config *rest.Config, o Options) (ctrl.Manager, err
 	if err != nil {
 		return nil, err
 	}
-	config = reconnecting(config, hangTime)
+	config = reconnecting(config, workload.HangTime)
 	server, err := o.webhookServer(config, scheme)
 	if err != nil {
 		return nil, err

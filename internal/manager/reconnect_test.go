@@ -23,15 +23,14 @@ func TestReconnectAfterARequestThatHung(t *testing.T) {
 	name := metav1.ObjectMeta{Namespace: "a", Name: "b"}
 	lease, secret := &coordinationv1.Lease{ObjectMeta: name}, &corev1.Secret{ObjectMeta: name}
 	for title, test := range map[string]struct {
-		write               client.Object // nil for a read
-		status              int           // 0 for no response
-		limit               time.Duration
-		workload, reconnect bool
+		write     client.Object // nil for a read
+		status    int           // 0 for no response
+		limit     time.Duration
+		reconnect bool
 	}{
 		"read":                  {reconnect: true},
 		"lease":                 {write: lease, reconnect: true},
 		"timeout of the server": {write: lease, status: http.StatusGatewayTimeout, reconnect: true},
-		"workload cluster":      {workload: true, reconnect: true},
 		"write with webhooks":   {write: secret},
 		"slow response":         {status: http.StatusNotFound},
 		"early failure":         {limit: time.Hour},
@@ -57,9 +56,7 @@ func TestReconnectAfterARequestThatHung(t *testing.T) {
 			// client-go keeps one transport for each TLS configuration. Without a name of its own, a
 			// server that gets the port of an earlier one would inherit the dead connection to it.
 			config := &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true, ServerName: rand.Text()}}
-			if !test.workload {
-				config = reconnecting(config, test.limit)
-			}
+			config = reconnecting(config, test.limit)
 			other, err := rest.HTTPClientFor(config)
 			g.Expect(err).NotTo(HaveOccurred())
 			peer := func() (string, error) {
@@ -74,9 +71,6 @@ func TestReconnectAfterARequestThatHung(t *testing.T) {
 
 			c, err := client.New(config, client.Options{Mapper: testrestmapper.TestOnlyStaticRESTMapper(clientgoscheme.Scheme)})
 			g.Expect(err).NotTo(HaveOccurred())
-			if test.workload {
-				c = reconnectingClient{c, test.limit}
-			}
 			if test.write != nil {
 				g.Expect(c.Update(ctx, test.write)).NotTo(Succeed())
 			} else {

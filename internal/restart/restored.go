@@ -19,18 +19,20 @@ import (
 // worker restarted at the time of the snapshot.
 func ReleaseWorkers(ctx context.Context, cluster *workload.Cluster, machines []clusterv1.Machine) error {
 	workers := workersOf(machines)
-	nodes := &corev1.NodeList{}
-	if err := cluster.Client().List(ctx, nodes); err != nil {
+	nodes, err := workload.List(ctx, cluster.Client(), &corev1.NodeList{}, func(node *corev1.Node) bool {
+		return metav1.HasAnnotation(node.ObjectMeta, controlplanev1.CordonedAnnotation)
+	})
+	if err != nil {
 		return fmt.Errorf("failed to list Nodes: %w", err)
 	}
 	var errs []error
-	for i := range nodes.Items {
-		node := &nodes.Items[i]
+	for i := range nodes {
+		node := &nodes[i]
 		rests := func(m *clusterv1.Machine) bool {
 			_, restarts := RecordOf(m)
 			return m.Status.NodeRef.Name == node.Name && !restarts
 		}
-		if metav1.HasAnnotation(node.ObjectMeta, controlplanev1.CordonedAnnotation) && slices.ContainsFunc(workers, rests) {
+		if slices.ContainsFunc(workers, rests) {
 			errs = append(errs, nodetask.Remove(ctx, cluster.Client(), node.Name), cluster.PatchNode(ctx, node, RemoveMarks))
 		}
 	}

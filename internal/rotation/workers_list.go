@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -102,17 +101,13 @@ func (w *Workers) workerListOf(s *scope.Scope, r *record.Rotation) *workerList {
 
 // list renews all entries. Only the first list adds entries.
 func (v *visit) list(ctx context.Context) error {
-	var nodes []corev1.Node
-	hosts := map[string][]string{}
-	err := v.cluster.EachWorker(ctx, func(node *corev1.Node) {
-		hosts[node.Spec.ProviderID] = append(hosts[node.Spec.ProviderID], node.Name)
-		// These are the largest parts of a Node.
-		node.ManagedFields = nil
-		node.Status.Images = nil
-		nodes = append(nodes, *node)
-	})
+	nodes, err := v.cluster.Workers(ctx)
 	if err != nil {
 		return err
+	}
+	hosts := map[string][]string{}
+	for i := range nodes {
+		hosts[nodes[i].Spec.ProviderID] = append(hosts[nodes[i].Spec.ProviderID], nodes[i].Name)
 	}
 	delete(hosts, "")
 	v.workerList.hosts = hosts

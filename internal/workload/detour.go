@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -117,7 +116,7 @@ func atServer(ctx context.Context, key client.ObjectKey, endpoint *rest.Config, 
 		config.ServerName = host.Hostname()
 	}
 	config.Host = "https://" + server.Address
-	c, err := client.New(config, client.Options{Scheme: clientgoscheme.Scheme})
+	c, err := NewClient(config)
 	if err == nil {
 		err = c.Get(ctx, client.ObjectKey{Name: SystemNamespace}, &corev1.Namespace{})
 	}

@@ -64,19 +64,13 @@ func (c *Cluster) NamespaceLabels(ctx context.Context, name string) (map[string]
 
 // VolumeAttachments lists the volumes that are attached to a Node.
 func (c *Cluster) VolumeAttachments(ctx context.Context, node string) ([]storagev1.VolumeAttachment, error) {
-	ctx, cancel := ForCalls(ctx, 1)
-	defer cancel()
-	list := &storagev1.VolumeAttachmentList{}
-	if err := c.client.List(ctx, list); err != nil {
+	attached, err := List(ctx, c.client, &storagev1.VolumeAttachmentList{}, func(a *storagev1.VolumeAttachment) bool {
+		return a.Spec.NodeName == node && a.Status.Attached
+	})
+	if err != nil {
 		return nil, fmt.Errorf("failed to list VolumeAttachments: %w", err)
 	}
-	var out []storagev1.VolumeAttachment
-	for _, a := range list.Items {
-		if a.Spec.NodeName == node && a.Status.Attached {
-			out = append(out, a)
-		}
-	}
-	return out, nil
+	return attached, nil
 }
 
 // ClaimOf returns the claim of a PersistentVolume as namespace/name, empty if

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 
 	corev1 "k8s.io/api/core/v1"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -16,8 +16,8 @@ import (
 )
 
 // Kubeconfigs connects to workload clusters with the kubeconfig in the Secret
-// <cluster>-kubeconfig, for programs without a connection cache. Kubeconfigs
-// implements Connections.
+// <cluster>-kubeconfig. Every client of a workload cluster comes from here. Kubeconfigs
+// implements Connections, and keeps no connection.
 type Kubeconfigs struct {
 	// Secrets reads Secrets of the management cluster.
 	Secrets client.Reader
@@ -25,6 +25,8 @@ type Kubeconfigs struct {
 	UserAgent string
 	// Adjust modifies the configuration before use. Nil means no modification.
 	Adjust func(*rest.Config)
+	// Unlimited accepts replies of any size. A manager must not set it, because it serves many teams.
+	Unlimited bool
 }
 
 // GetRESTConfig implements Connections. Each request has the call timeout of
@@ -37,25 +39,25 @@ func (k Kubeconfigs) GetRESTConfig(ctx context.Context, cluster client.ObjectKey
 	if err := k.Secrets.Get(ctx, key, secret); err != nil {
 		return nil, fmt.Errorf("failed to read Secret %s: %w", key, err)
 	}
-	config, err := ConfigIn(secret)
+	config, err := configOf(secret.Data[secrets.ValueKey])
 	if err != nil {
-		return nil, err
+		return nil, Refuse("Drover refuses Secret %s: %v", key.Name, err)
 	}
 	config.Timeout = TimeoutsOf(ctx).Call
-	config.UserAgent = k.UserAgent
+	k.prepare(config, cluster.Namespace)
 	if k.Adjust != nil {
 		k.Adjust(config)
 	}
 	return config, nil
 }
 
-// ConfigIn returns the kubeconfig in a Secret. The error is a Refusal.
-func ConfigIn(secret *corev1.Secret) (*rest.Config, error) {
-	config, err := configOf(secret.Data[secrets.ValueKey])
-	if err != nil {
-		return nil, Refuse("Drover refuses Secret %s: %v", secret.Name, err)
+// prepare adds what all requests for the clusters of a namespace need.
+func (k Kubeconfigs) prepare(config *rest.Config, namespace string) {
+	config.UserAgent = k.UserAgent
+	if !k.Unlimited {
+		config.WarningHandlerWithContext = rest.NoWarnings{} // a cluster could fill the log
+		config.Wrap(func(next http.RoundTripper) http.RoundTripper { return limitedReplies{next, namespace} })
 	}
-	return config, nil
 }
 
 // configOf parses a kubeconfig. A kubeconfig that runs programs or reads local
@@ -99,7 +101,7 @@ func (k Kubeconfigs) GetUncachedClient(ctx context.Context, cluster client.Objec
 	if err != nil {
 		return nil, err
 	}
-	c, err := client.New(config, client.Options{Scheme: clientgoscheme.Scheme})
+	c, err := NewClient(config)
 	if err != nil {
 		return nil, fmt.Errorf("failed to create a client for cluster %s: %w", cluster, err)
 	}

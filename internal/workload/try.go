@@ -16,7 +16,7 @@ func (k Kubeconfigs) Try(ctx context.Context, kubeconfig []byte) error {
 	if err != nil {
 		return err
 	}
-	config.UserAgent = k.UserAgent
+	k.prepare(config, "") // the account of the upkeep has the namespace
 	security, err := rest.TLSConfigFor(config)
 	if err != nil {
 		return err

@@ -10,9 +10,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// nodePage is the number of Nodes in one response.
-const nodePage = 250
-
 // JoinedAt returns the host in the key "server" of a running node, empty if unknown. The arguments in the annotation
 // include config.yaml, and have each value as an item of its own (k3s-io/k3s: pkg/nodeconfig).
 func JoinedAt(node *corev1.Node) string {
@@ -31,26 +28,26 @@ func JoinedAt(node *corev1.Node) string {
 	return ""
 }
 
-// EachWorker calls visit for each Node that is no server. Each page of the list has its own deadline.
-func (c *Cluster) EachWorker(ctx context.Context, visit func(*corev1.Node)) error {
-	for next := ""; ; {
-		list := &corev1.NodeList{}
-		call, cancel := ForCalls(ctx, 1)
-		err := c.client.List(call, list, client.Limit(nodePage), client.Continue(next))
-		cancel()
-		if err != nil {
-			return fmt.Errorf("failed to list Nodes: %w", err)
-		}
-		for i := range list.Items {
-			if !IsServer(&list.Items[i]) {
-				visit(&list.Items[i])
-			}
-		}
-		next = list.Continue
-		if next == "" {
-			return nil
-		}
+// Workers returns the Nodes that are no servers, without their largest parts: the images and the managed fields.
+func (c *Cluster) Workers(ctx context.Context) ([]corev1.Node, error) {
+	nodes, err := List(ctx, c.client, &corev1.NodeList{}, func(node *corev1.Node) bool {
+		node.ManagedFields = nil
+		node.Status.Images = nil
+		return !IsServer(node)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("failed to list Nodes: %w", err)
 	}
+	return nodes, nil
+}
+
+// EachWorker calls visit for each of the Workers.
+func (c *Cluster) EachWorker(ctx context.Context, visit func(*corev1.Node)) error {
+	nodes, err := c.Workers(ctx)
+	for i := range nodes {
+		visit(&nodes[i])
+	}
+	return err
 }
 
 // HostNetworkPods returns the running pods in the network of a Node's host, those of the system first. A port-forward to

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -60,10 +61,21 @@ func staticPods(components ...string) labels.Selector {
 // SystemNamespace is the namespace of RKE2's static pods.
 const SystemNamespace = metav1.NamespaceSystem
 
+// MostServers limits the Nodes of servers and the members of etcd, because Drover connects to all of them at the same time.
+const MostServers = 100
+
 // ErrNotConnected means that there is no connection to the workload cluster.
 var ErrNotConnected = errors.New("no connection to the workload cluster")
 
-// Connections is the required part of Cluster API's ClusterCache.
+// Probes are the results of the health probes of a workload cluster. An attempt to connect counts as a probe.
+type Probes struct {
+	// Last and LastSuccess are zero for never.
+	Last, LastSuccess time.Time
+	// Failures is the number of probes that have failed since the last success.
+	Failures int
+}
+
+// Connections provides clients of workload clusters.
 type Connections interface {
 	GetUncachedClient(ctx context.Context, cluster client.ObjectKey) (client.Client, error)
 	GetRESTConfig(ctx context.Context, cluster client.ObjectKey) (*rest.Config, error)
@@ -75,7 +87,7 @@ type Clusters struct {
 	detours     detours
 }
 
-// New returns Clusters that use Cluster API's connection cache.
+// New returns Clusters that use the connections.
 func New(connections Connections) *Clusters {
 	return &Clusters{connections: connections, detours: detours{all: map[client.ObjectKey]detour{}}}
 }
@@ -102,13 +114,20 @@ func (c *Clusters) Connect(ctx context.Context, key client.ObjectKey) (*Cluster,
 func (c *Clusters) Endpoint(ctx context.Context, key client.ObjectKey) (*Cluster, error) {
 	wc, err := c.connections.GetUncachedClient(ctx, key)
 	if err != nil {
-		return nil, fmt.Errorf("cluster %s: %w (%w)", key, ErrNotConnected, err)
+		return nil, notConnected(key, err)
 	}
 	config, err := c.connections.GetRESTConfig(ctx, key)
 	if err != nil {
-		return nil, fmt.Errorf("cluster %s: %w (%w)", key, ErrNotConnected, err)
+		return nil, notConnected(key, err)
 	}
 	return &Cluster{key: key, client: wc, config: config}, nil
+}
+
+func notConnected(key client.ObjectKey, cause error) error {
+	if errors.Is(cause, ErrNotConnected) {
+		return fmt.Errorf("cluster %s: %w", key, cause)
+	}
+	return fmt.Errorf("cluster %s: %w (%w)", key, ErrNotConnected, cause)
 }
 
 // Client returns the client of the cluster. The caller sets the deadlines.
@@ -159,9 +178,14 @@ func (c *Cluster) withRole(ctx context.Context, role string) (map[string]*corev1
 	if err := c.client.List(ctx, list, client.HasLabels{role}); err != nil {
 		return nil, fmt.Errorf("failed to list Nodes with label %s: %w", role, err)
 	}
-	out := make(map[string]*corev1.Node, len(list.Items))
+	out := map[string]*corev1.Node{}
 	for i := range list.Items {
-		out[list.Items[i].Name] = &list.Items[i]
+		if IsServer(&list.Items[i]) {
+			out[list.Items[i].Name] = &list.Items[i]
+		}
+	}
+	if len(out) > MostServers {
+		return nil, Refuse("Drover refuses a workload cluster in which more than %d Nodes have the label %s", MostServers, role)
 	}
 	return out, nil
 }

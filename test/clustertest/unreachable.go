@@ -4,24 +4,25 @@ import (
 	"context"
 
 	"k8s.io/client-go/rest"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/workload"
 )
 
-// Unreachable is a ClusterCache without a connection.
+// Unreachable is a Monitor without a connection.
 type Unreachable struct{}
 
 // GetUncachedClient fails.
 func (Unreachable) GetUncachedClient(context.Context, client.ObjectKey) (client.Client, error) {
-	return nil, clustercache.ErrClusterNotConnected
+	return nil, workload.ErrNotConnected
 }
 
 // GetRESTConfig fails.
 func (Unreachable) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return nil, clustercache.ErrClusterNotConnected
+	return nil, workload.ErrNotConnected
 }
 
-// GetHealthCheckingState reports that no probe has succeeded.
-func (Unreachable) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
-	return clustercache.HealthCheckingState{}
+// Probes reports that no probe has succeeded.
+func (Unreachable) Probes(client.ObjectKey) workload.Probes {
+	return workload.Probes{}
 }

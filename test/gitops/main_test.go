@@ -11,7 +11,6 @@ import (
 	"github.com/go-logr/logr"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -89,8 +88,8 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 
 type unreachable struct{ clustertest.Unreachable }
 
-func (unreachable) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
-	return clustercache.HealthCheckingState{}
+func (unreachable) Probes(client.ObjectKey) workload.Probes {
+	return workload.Probes{}
 }
 
 // servers observes the management cluster, and takes the state of each server from an annotation of its Machine.

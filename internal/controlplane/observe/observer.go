@@ -88,6 +88,8 @@ func New(o Options) *Observer {
 // Observe returns an Observation of the control plane. The duration depends on the
 // slowest server: a server that does not respond uses up the dial timeout.
 func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
+	ctx, done := workload.WithAccount(ctx, s.Cluster.Namespace)
+	defer done()
 	observed := model.Observation{ControlPlane: controlPlane(s), Cluster: cluster(s, o.Now())}
 	if err := o.countWorkers(ctx, s, &observed); err != nil {
 		return model.Observation{}, err
@@ -214,11 +216,6 @@ func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool
 func (o *Observer) read(ctx context.Context, s *scope.Scope, open func(context.Context, *scope.Scope) (*connect.Session, error)) workloadView {
 	session, err := open(ctx, s)
 	if err != nil {
-		if o.Connector.Kubeconfigs != nil { // the ClusterCache does not say why it has no connection
-			if _, why := o.Connector.Kubeconfigs.GetRESTConfig(ctx, s.ClusterKey()); workload.RefusalOf(why) != "" {
-				err = why
-			}
-		}
 		return workloadView{at: o.Now(), problem: err.Error(), refusal: workload.RefusalOf(err)}
 	}
 	began := o.Now() // the age of an observation counts from here
@@ -230,7 +227,7 @@ func (o *Observer) read(ctx context.Context, s *scope.Scope, open func(context.C
 	wg.Go(func() { pods, podsErr = o.readStaticPods(ctx, s, session.Workload) })
 	wg.Wait()
 	if nodesErr != nil {
-		return workloadView{at: o.Now(), problem: nodesErr.Error()}
+		return workloadView{at: o.Now(), problem: nodesErr.Error(), refusal: workload.RefusalOf(nodesErr)}
 	}
 	w := workloadView{at: began, session: session, nodes: nodes, pods: podsByNode(pods.ofServers), kubeProxies: pods.kubeProxies}
 	if podsErr != nil {

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
@@ -49,7 +48,7 @@ func (u *Upkeep) nodes(ctx context.Context, s *scope.Scope) error {
 // results are nil, because the upkeep after the next connection does the same.
 func (u *Upkeep) connected(ctx context.Context, s *scope.Scope) (client.Client, error) {
 	c, err := u.Nodes.GetUncachedClient(ctx, s.ClusterKey())
-	if errors.Is(err, clustercache.ErrClusterNotConnected) {
+	if errors.Is(err, workload.ErrNotConnected) {
 		return nil, nil //nolint:nilnil // a missing connection is not a failure
 	}
 	if err != nil {

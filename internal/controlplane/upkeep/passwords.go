@@ -3,7 +3,6 @@ package upkeep
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -29,8 +28,6 @@ const (
 	// passwordCalls is the time for the deletion of passwords, in call timeouts. The next run
 	// deletes the rest.
 	passwordCalls = 12
-	// pageSize is the maximum number of objects in one list request.
-	pageSize = 500
 )
 
 // passwords deletes the passwords of Nodes that no longer exist. Otherwise RKE2
@@ -49,18 +46,19 @@ func (u *Upkeep) passwords(ctx context.Context, s *scope.Scope) error {
 		return err
 	}
 	// Only metadata are read, not the passwords.
-	var old []metav1.PartialObjectMetadata
-	err = eachMetadata(ctx, c, "Secret", func(secret metav1.PartialObjectMetadata) {
-		if strings.HasSuffix(secret.Name, passwordSuffix) && now.Sub(secret.CreationTimestamp.Time) >= passwordUnused {
-			old = append(old, secret)
-		}
+	old, err := listMetadata(ctx, c, "Secret", func(secret *metav1.PartialObjectMetadata) bool {
+		return strings.HasSuffix(secret.Name, passwordSuffix) && now.Sub(secret.CreationTimestamp.Time) >= passwordUnused
 	}, client.InNamespace(workload.SystemNamespace))
 	if err != nil {
 		return err
 	}
-	nodes := map[string]bool{}
-	if err := eachMetadata(ctx, c, "Node", func(node metav1.PartialObjectMetadata) { nodes[node.Name] = true }); err != nil {
+	listed, err := listMetadata(ctx, c, "Node", func(*metav1.PartialObjectMetadata) bool { return true })
+	if err != nil {
 		return err
+	}
+	nodes := map[string]bool{}
+	for i := range listed {
+		nodes[listed[i].Name] = true
 	}
 	for i := range old {
 		if !nodes[strings.TrimSuffix(old[i].Name, passwordSuffix)] {
@@ -84,24 +82,19 @@ func leavesPasswords(s *scope.Scope) bool {
 	return false
 }
 
-// eachMetadata calls do with the metadata of every object of a core kind, with
-// paged list requests.
-func eachMetadata(ctx context.Context, c client.Client, kind string, do func(metav1.PartialObjectMetadata), options ...client.ListOption) error {
-	list := &metav1.PartialObjectMetadataList{}
-	for {
-		page := append(slices.Clone(options), client.Limit(pageSize), client.Continue(list.Continue))
-		list = &metav1.PartialObjectMetadataList{}
-		list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind(kind + "List"))
-		if err := c.List(ctx, list, page...); err != nil {
-			return fmt.Errorf("failed to list %ss: %w", kind, err)
-		}
-		for _, item := range list.Items {
-			do(item)
-		}
-		if list.Continue == "" {
-			return nil
-		}
+// listMetadata returns the names and UIDs of the chosen objects of a core kind.
+func listMetadata(ctx context.Context, c client.Client, kind string, chosen func(*metav1.PartialObjectMetadata) bool, options ...client.ListOption) ([]metav1.PartialObjectMetadata, error) {
+	empty := &metav1.PartialObjectMetadataList{}
+	empty.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind(kind + "List"))
+	found, err := workload.List(ctx, c, empty, func(o *metav1.PartialObjectMetadata) bool {
+		isChosen := chosen(o)
+		o.ObjectMeta = metav1.ObjectMeta{Namespace: o.Namespace, Name: o.Name, UID: o.UID}
+		return isChosen
+	}, options...)
+	if err != nil {
+		return nil, fmt.Errorf("failed to list %ss: %w", kind, err)
 	}
+	return found, nil
 }
 
 func deletePassword(ctx context.Context, c client.Client, secret *metav1.PartialObjectMetadata) error {

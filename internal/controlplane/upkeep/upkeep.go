@@ -21,8 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// Nodes provides clients of a workload cluster. Cluster API's ClusterCache is an
-// implementation.
+// Nodes provides clients of a workload cluster. The Monitor is an implementation.
 type Nodes interface {
 	// GetUncachedClient returns a client without a cache, or an error if there is no
 	// connection.

@@ -62,7 +62,7 @@ func NewSession(config *rest.Config, key client.ObjectKey) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	clusters := workload.Kubeconfigs{Secrets: c, UserAgent: UserAgent, Adjust: func(w *rest.Config) { denied.Watch(permission.Workload, w) }}
+	clusters := workload.Kubeconfigs{Secrets: c, UserAgent: UserAgent, Unlimited: true, Adjust: func(w *rest.Config) { denied.Watch(permission.Workload, w) }}
 	s := &Session{Client: c, Denied: denied, Key: key, dryRuns: dryRuns}
 	s.Connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{

@@ -41,6 +41,9 @@ type Reader struct {
 	AirGapped bool
 }
 
+// mostCharts limits the requests that run at the same time. RKE2 has about 20 charts.
+const mostCharts = 200
+
 // Pending returns the first chart that is not rolled out, and what the chart waits for. The name is empty if there is none.
 func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
 	ctx, cancel := workload.ForCalls(ctx, 2)
@@ -48,6 +51,9 @@ func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
 	charts, err := r.bundled(ctx)
 	if err != nil || len(charts) == 0 {
 		return "", "", err
+	}
+	if len(charts) > mostCharts {
+		return "", "", workload.Refuse("Drover refuses a workload cluster with more than %d charts of RKE2", mostCharts)
 	}
 	sets := &appsv1.DaemonSetList{}
 	if err := r.Client.List(ctx, sets); err != nil {

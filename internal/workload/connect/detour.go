@@ -20,7 +20,7 @@ func (c *Connector) OpenEndpoint(ctx context.Context, s *scope.Scope) (*Session,
 // OpenDetour returns a Session that uses the API server of one server. Until the detour ends, Open does the same. The
 // network must permit connections to port 6443 of the servers.
 func (c *Connector) OpenDetour(ctx context.Context, s *scope.Scope) (*Session, error) {
-	// A ClusterCache has no configuration while the endpoint is down.
+	// The Monitor has no configuration while the endpoint is down.
 	config, err := c.Kubeconfigs.GetRESTConfig(ctx, s.ClusterKey())
 	if err != nil {
 		return nil, err

@@ -14,6 +14,9 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
+// ErrManyMembers is the error for a member list that no real cluster has.
+var ErrManyMembers = workload.Refuse("Drover refuses a list of more than %d etcd members", workload.MostServers)
+
 // Member is one entry of etcd's member list.
 type Member struct {
 	ID uint64
@@ -92,6 +95,9 @@ func (c *Cluster) members(ctx context.Context, node string, linearizable bool) (
 		r, err := pb.NewClusterClient(conn).MemberList(ctx, &pb.MemberListRequest{Linearizable: linearizable})
 		if err != nil {
 			return err
+		}
+		if len(r.Members) > workload.MostServers {
+			return ErrManyMembers
 		}
 		out = make([]Member, 0, len(r.Members))
 		for _, m := range r.Members {

@@ -16,6 +16,9 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
+// largestMessage limits a reply of a member. etcd sends a snapshot in parts of 32 KiB.
+const largestMessage = 256 << 10
+
 const (
 	// Port is etcd's client port.
 	Port = 2379
@@ -186,6 +189,8 @@ func (c *Cluster) connect(node string, t workload.Timeouts) (*link, error) {
 			return conn, err
 		}),
 		grpc.WithNoProxy(),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(largestMessage)),
+		grpc.WithMaxHeaderListSize(largestMessage),
 		// An idle tunnel occupies 1 MB, but must last while another member times out, and for the 15 seconds between two
 		// observations of a rollout: a new one takes five round trips.
 		grpc.WithIdleTimeout(2*t.Total()),

@@ -6,8 +6,10 @@ import (
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
@@ -19,22 +21,31 @@ type readyNodes map[string]bool
 
 // readNodes reads at least the Nodes with the names.
 func readNodes(ctx context.Context, c client.Reader, names []string) (readyNodes, error) {
-	list, errs := &corev1.NodeList{}, make([]error, len(names))
+	var nodes []corev1.Node
+	errs := make([]error, len(names))
 	if len(names) > mostSingleNodes {
-		errs[0] = c.List(ctx, list)
+		nodes, errs[0] = workload.List(ctx, c, &corev1.NodeList{}, keepReadiness)
 	} else {
-		list.Items = make([]corev1.Node, len(names))
+		nodes = make([]corev1.Node, len(names))
 		inParallel(len(names), func(i int) {
-			errs[i] = client.IgnoreNotFound(c.Get(ctx, client.ObjectKey{Name: names[i]}, &list.Items[i]))
+			errs[i] = client.IgnoreNotFound(c.Get(ctx, client.ObjectKey{Name: names[i]}, &nodes[i]))
 		})
 	}
 	ready := readyNodes{}
-	for i := range list.Items {
+	for i := range nodes {
 		// RKE2's finalizers can keep the Node of a deleted host, which stays Ready until its Lease is overdue.
-		node := &list.Items[i]
+		node := &nodes[i]
 		ready[node.Name] = node.DeletionTimestamp == nil && podowner.NodeReady(node) == corev1.ConditionTrue
 	}
 	return ready, cmp.Or(errs...)
+}
+
+func keepReadiness(node *corev1.Node) bool {
+	*node = corev1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: node.Name, DeletionTimestamp: node.DeletionTimestamp},
+		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: podowner.NodeReady(node)}}},
+	}
+	return true
 }
 
 // inParallel exists because a far cluster has no time for one request after the other.

@@ -1,152 +1,240 @@
-// Package monitor notices changes of workload clusters with little memory and few
+// Package monitor keeps a connection to each workload cluster, and notices changes with little memory and few
 // requests (ADR 21).
-//
-// Cluster API's ClusterCache connects to the clusters and probes the connections. A
-// Monitor provides the work queue of the ClusterCache. Through the queue, the Monitor
-// follows the connections, and postpones the probes of clusters that are at rest.
 package monitor
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/workload"
 )
 
-// probeAtRest is the interval of probes at rest, instead of the ClusterCache's 10
-// seconds. After 60 seconds, client-go would send a second ping between two probes.
-const probeAtRest = 55 * time.Second
+const (
+	// probeInterval is the time between two probes of a connection, and probeAtRest the same for a cluster at rest.
+	// After 60 seconds, client-go would send a second ping between two probes.
+	probeInterval = 10 * time.Second
+	probeAtRest   = 55 * time.Second
+	// connectInterval is the time between two attempts to connect.
+	connectInterval = 30 * time.Second
+	// After withheldAfter failed probes in a row, the connection is not used, because each request would occupy a worker
+	// until its timeout. A single probe can fail while a load balancer selects another server.
+	withheldAfter = 2
+	// After closedAfter failed probes, the kubeconfig is read again.
+	closedAfter = 5
+)
 
-// Connections is the required part of Cluster API's ClusterCache.
-type Connections interface {
-	// GetRESTConfig returns the same pointer for as long as a connection lasts.
+// Kubeconfigs reads the kubeconfigs of clusters.
+type Kubeconfigs interface {
 	GetRESTConfig(ctx context.Context, cluster client.ObjectKey) (*rest.Config, error)
-	GetHealthCheckingState(ctx context.Context, cluster client.ObjectKey) clustercache.HealthCheckingState
 }
 
-// Monitor watches the static pods of the servers in all connected clusters. Set the
-// exported fields before the manager starts. A Monitor is safe for concurrent use.
+// Monitor connects to the clusters whose control plane is an RKE2ControlPlane, probes the connections, and watches the
+// static pods of the servers. Set the exported fields before the manager starts. A Monitor implements
+// workload.Connections, and is safe for concurrent use.
 type Monitor struct {
-	Connections Connections
+	// Clusters reads Clusters from a cache.
+	Clusters    client.Reader
+	Kubeconfigs Kubeconfigs
+	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter, empty for none.
+	WatchFilter string
+	// Pod has the namespace, name and UID of the manager's pod, nil if they are unknown. A cluster with this pod manages
+	// itself, and is reached at the address of Management.
+	Pod        *metav1.ObjectMeta
+	Management *rest.Config
+	// Grace is the duration of an outage after which the Sources get an event.
+	Grace time.Duration
 	// Changed is called if a static pod was created or deleted, or has changed its health
 	// or labels. The context ends with the connection.
 	Changed func(ctx context.Context, cluster client.ObjectKey)
-	// Recovered is called if a probe succeeds after one that has failed. The ClusterCache reports only a new
-	// connection, and keeps its connection through four failed probes.
+	// Recovered is called if a probe succeeds after one that has failed.
 	Recovered func(ctx context.Context, cluster client.ObjectKey)
 
-	mu        sync.Mutex
-	queue     priorityqueue.PriorityQueue[ctrl.Request]
-	connected map[client.ObjectKey]*connection
+	sources []chan event.GenericEvent
+
+	mu       sync.Mutex
+	queue    workqueue.TypedInterface[ctrl.Request]
+	clusters map[client.ObjectKey]contact
 }
 
-type connection struct {
-	config      *rest.Config
-	stopWatch   context.CancelFunc
-	atRest      bool
-	probeFailed bool
-	recovered   func()
+// contact is what a Monitor knows about a cluster.
+type contact struct {
+	workload.Probes
+	// connection is nil while there is none. refusal is then the text of a workload.Refusal, if that is the cause.
+	connection *connection
+	refusal    string
+	// newKubeconfig is true if the Secret has changed since the last attempt to connect.
+	newKubeconfig bool
+	atRest        bool
 }
 
-// NewQueue returns the work queue for the controller of the ClusterCache. All watches
-// end when the queue is shut down.
-func (m *Monitor) NewQueue(name string, limiter workqueue.TypedRateLimiter[ctrl.Request]) workqueue.TypedRateLimitingInterface[ctrl.Request] {
+// due returns the time of the next probe or attempt to connect.
+func (c contact) due() time.Time {
+	switch {
+	case c.newKubeconfig:
+		return time.Time{}
+	case c.connection == nil:
+		return c.Last.Add(connectInterval)
+	case c.atRest && c.Failures == 0:
+		return c.Last.Add(probeAtRest)
+	default:
+		return c.Last.Add(probeInterval)
+	}
+}
+
+// record counts the result of a probe or an attempt to connect.
+func (c *contact) record(err error) {
+	c.Last = time.Now()
+	c.Failures++
+	if err == nil {
+		c.LastSuccess = c.Last
+		c.Failures = 0
+	}
+}
+
+// replace closes the connection, and uses another one, nil for none.
+func (c *contact) replace(next *connection) {
+	if c.connection != nil {
+		c.connection.close()
+	}
+	c.connection = next
+}
+
+func (m *Monitor) contactOf(cluster client.ObjectKey) contact {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.queue = priorityqueue.New(name, func(o *priorityqueue.Opts[ctrl.Request]) { o.RateLimiter = limiter })
-	m.connected = map[client.ObjectKey]*connection{}
-	return queue{m.queue, m}
+	return m.clusters[cluster]
+}
+
+// update changes the contact of a cluster, and returns the result.
+func (m *Monitor) update(cluster client.ObjectKey, change func(*contact)) contact {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.clusters == nil {
+		m.clusters = map[client.ObjectKey]contact{}
+	}
+	c := m.clusters[cluster]
+	change(&c)
+	m.clusters[cluster] = c
+	return c
+}
+
+// advance changes the contact of a cluster that the Monitor knows, and reconciles the cluster if it is now due earlier.
+func (m *Monitor) advance(cluster client.ObjectKey, change func(*contact)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	c, known := m.clusters[cluster]
+	if !known {
+		return
+	}
+	before := c.due()
+	change(&c)
+	m.clusters[cluster] = c
+	if c.due().Before(before) {
+		m.queue.Add(ctrl.Request{NamespacedName: cluster})
+	}
 }
 
 // SetAtRest records whether the control plane of a cluster is healthy and in the desired
 // state. At the end of the rest, the cluster is probed immediately.
 func (m *Monitor) SetAtRest(cluster client.ObjectKey, atRest bool) {
+	m.advance(cluster, func(c *contact) { c.atRest = atRest })
+}
+
+// Probes returns the results of the probes of a cluster.
+func (m *Monitor) Probes(cluster client.ObjectKey) workload.Probes {
+	return m.contactOf(cluster).Probes
+}
+
+// usable returns the connection of a cluster. The error becomes part of the status, and therefore contains no number.
+func (m *Monitor) usable(cluster client.ObjectKey) (*connection, error) {
+	switch c := m.contactOf(cluster); {
+	case c.refusal != "":
+		return nil, fmt.Errorf("%w: %w", workload.ErrNotConnected, workload.Refusal(c.refusal))
+	case c.connection == nil:
+		return nil, workload.ErrNotConnected
+	case c.Failures >= withheldAfter:
+		return nil, fmt.Errorf("%w: the last health probes failed", workload.ErrNotConnected)
+	default:
+		return c.connection, nil
+	}
+}
+
+// GetUncachedClient implements workload.Connections. The error wraps workload.ErrNotConnected.
+func (m *Monitor) GetUncachedClient(_ context.Context, cluster client.ObjectKey) (client.Client, error) {
+	c, err := m.usable(cluster)
+	if err != nil {
+		return nil, err
+	}
+	return c.client, nil
+}
+
+// GetRESTConfig implements workload.Connections. The error wraps workload.ErrNotConnected.
+func (m *Monitor) GetRESTConfig(_ context.Context, cluster client.ObjectKey) (*rest.Config, error) {
+	c, err := m.usable(cluster)
+	if err != nil {
+		return nil, err
+	}
+	return c.config, nil
+}
+
+// Reconcile connects to a cluster or probes the connection, if that is due.
+func (m *Monitor) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	key, cluster := req.NamespacedName, &clusterv1.Cluster{}
+	if err := m.Clusters.Get(ctx, key, cluster, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
+		return ctrl.Result{}, fmt.Errorf("failed to read the Cluster: %w", err)
+	}
+	if !m.covers(cluster) {
+		m.forget(key)
+		return ctrl.Result{}, nil
+	}
+	if !ptr.Deref(cluster.Status.Initialization.InfrastructureProvisioned, false) {
+		return ctrl.Result{}, nil
+	}
+	before := m.contactOf(key)
+	switch {
+	case time.Now().Before(before.due()):
+	case before.connection == nil || before.newKubeconfig:
+		m.connect(ctx, key)
+	default:
+		m.probe(ctx, key, before.connection)
+	}
+	after := m.contactOf(key)
+	showConnection(key, after.connection != nil)
+	graceEnds := after.LastSuccess.Add(m.Grace)
+	hasOutlastedGrace := before.Last.Before(graceEnds) && !after.Last.Before(graceEnds)
+	switch {
+	case after.connection != before.connection, after.refusal != before.refusal, hasOutlastedGrace:
+		m.report(ctx, cluster)
+	case before.Failures > 0 && after.Failures == 0:
+		m.Recovered(ctx, key)
+	}
+	return ctrl.Result{RequeueAfter: max(time.Until(after.due()), time.Millisecond)}, nil
+}
+
+// covers reports whether a Cluster needs a connection. A Cluster that was not found is empty.
+func (m *Monitor) covers(cluster *clusterv1.Cluster) bool {
+	_, isRKE2 := scope.ControlPlaneOf(cluster)
+	return isRKE2 && (m.WatchFilter == "" || cluster.Labels[clusterv1.WatchLabel] == m.WatchFilter)
+}
+
+func (m *Monitor) forget(cluster client.ObjectKey) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	c := m.connected[cluster]
-	if c == nil {
-		return
-	}
-	if c.atRest && !atRest {
-		m.queue.Add(ctrl.Request{NamespacedName: cluster})
-	}
-	c.atRest = atRest
-}
-
-// untilProbe returns the time until the next probe if a cluster is at rest and has
-// responded to the last probe, and zero otherwise.
-func (m *Monitor) untilProbe(cluster client.ObjectKey) time.Duration {
-	probes := m.Connections.GetHealthCheckingState(context.Background(), cluster)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if c := m.connected[cluster]; c == nil || !c.atRest || probes.ConsecutiveFailures > 0 {
-		return 0
-	}
-	return probeAtRest - time.Since(probes.LastProbeTime)
-}
-
-// follow begins or ends the watch of a cluster if the connection has changed, and reports the end of an outage.
-func (m *Monitor) follow(cluster client.ObjectKey) {
-	config, err := m.Connections.GetRESTConfig(context.Background(), cluster)
-	probeFailed := m.Connections.GetHealthCheckingState(context.Background(), cluster).ConsecutiveFailures > 0
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if c := m.connected[cluster]; c != nil {
-		if c.config == config {
-			if c.probeFailed && !probeFailed {
-				go c.recovered() // may block until the controllers have started
-			}
-			c.probeFailed = probeFailed
-			return
-		}
-		c.stopWatch()
-		delete(m.connected, cluster)
-	}
-	if err != nil || m.queue.ShuttingDown() {
-		return
-	}
-	ctx, stop := context.WithCancel(ctrl.LoggerInto(context.Background(), ctrl.Log.WithValues("Cluster", cluster)))
-	m.connected[cluster] = &connection{config: config, stopWatch: stop, recovered: func() { m.Recovered(ctx, cluster) }}
-	go watchPods(ctx, config, func() { m.Changed(ctx, cluster) })
-}
-
-// queue is the work queue of the ClusterCache. Each item is a Cluster.
-type queue struct {
-	priorityqueue.PriorityQueue[ctrl.Request]
-	monitor *Monitor
-}
-
-// AddWithOpts implements priorityqueue.PriorityQueue. An item with a delay is the next
-// probe. Changes of a Cluster have no delay, and are never postponed.
-func (q queue) AddWithOpts(options priorityqueue.AddOpts, clusters ...ctrl.Request) {
-	for _, cluster := range clusters {
-		o := options
-		if o.After > 0 {
-			o.After = max(o.After, q.monitor.untilProbe(cluster.NamespacedName))
-		}
-		q.PriorityQueue.AddWithOpts(o, cluster)
-	}
-}
-
-// Done implements priorityqueue.PriorityQueue. The ClusterCache connects and disconnects
-// only while it processes an item. Its events are no substitute: a deleted Cluster has none.
-func (q queue) Done(cluster ctrl.Request) {
-	q.monitor.follow(cluster.NamespacedName)
-	q.PriorityQueue.Done(cluster)
-}
-
-// ShutDown implements priorityqueue.PriorityQueue.
-func (q queue) ShutDown() {
-	q.PriorityQueue.ShutDown()
-	q.monitor.mu.Lock()
-	defer q.monitor.mu.Unlock()
-	for _, c := range q.monitor.connected {
-		c.stopWatch()
+	if c, known := m.clusters[cluster]; known {
+		c.replace(nil)
+		delete(m.clusters, cluster)
+		forgetMetrics(cluster)
 	}
 }

@@ -2,20 +2,21 @@ package monitor
 
 import (
 	"context"
+	"fmt"
+	"hash/maphash"
 	"maps"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
 // watchLife is the minimum duration of a watch request, as for the kubelet's watches of
@@ -29,39 +30,41 @@ func watchPods(ctx context.Context, config *rest.Config, changed func()) {
 	config = rest.CopyConfig(config)
 	config.Timeout = 2*watchLife + time.Minute
 	config.ContentType = runtime.ContentTypeProtobuf
-	core, err := corev1client.NewForConfig(config)
+	config.APIPath = "/api"
+	config.GroupVersion = &corev1.SchemeGroupVersion
+	config.NegotiatedSerializer = workload.WatchSerializer()
+	core, err := rest.RESTClientFor(config)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to watch the workload cluster")
 		return
 	}
-	source := cache.NewFilteredListWatchFromClient(core.RESTClient(), "pods", workload.SystemNamespace, func(o *metav1.ListOptions) {
+	source := cache.NewFilteredListWatchFromClient(core, "pods", workload.SystemNamespace, func(o *metav1.ListOptions) {
 		o.LabelSelector = workload.ServerPods().String()
 	})
 	options := cache.ReflectorOptions{Name: "static pods", MinWatchTimeout: watchLife}
 	cache.NewReflectorWithOptions(source, &corev1.Pod{}, &pods{changed: changed}, options).RunWithContext(ctx)
 }
 
-// state is the part of a pod whose changes are reported.
-type state struct {
-	phase  corev1.PodPhase
-	ready  bool
-	labels string
-}
+// mostPods limits the states of one cluster. Each event of a further pod counts as a change.
+const mostPods = 10 * workload.MostServers
 
-func stateOf(object any) (name string, s state) {
+// hash stands for a text whose length the cluster decides.
+type hash uint64
+
+var seed = maphash.MakeSeed()
+
+// stateOf returns the name of a pod, and the part of the pod whose changes are reported.
+func stateOf(object any) (name, state hash, isReady bool) {
 	pod := object.(*corev1.Pod) // the Reflector has checked the type
-	return pod.Name, state{
-		phase: pod.Status.Phase, labels: labels.Set(pod.Labels).String(),
-		ready: slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		}),
-	}
+	isReady = podowner.IsReady(pod)
+	reported := fmt.Sprintln(pod.Status.Phase, isReady, labels.Set(pod.Labels))
+	return hash(maphash.String(seed, pod.Name)), hash(maphash.String(seed, reported)), isReady
 }
 
 // pods is a cache.ReflectorStore that keeps only the state of each pod, by name. Only
 // the goroutine of the Reflector uses the store.
 type pods struct {
-	states  map[string]state
+	states  map[hash]hash
 	changed func()
 }
 
@@ -69,11 +72,11 @@ type pods struct {
 // anyway, so the first list is only a change if a pod is not ready.
 func (p *pods) Replace(objects []any, _ string) error {
 	before, allReady := p.states, true
-	p.states = make(map[string]state, len(objects))
+	p.states = make(map[hash]hash, len(objects))
 	for _, object := range objects {
-		name, s := stateOf(object)
+		name, s, isReady := stateOf(object)
 		p.states[name] = s
-		allReady = allReady && s.ready
+		allReady = allReady && isReady
 	}
 	isChange := !maps.Equal(before, p.states)
 	if before == nil {
@@ -90,9 +93,11 @@ func (p *pods) Add(object any) error { return p.Update(object) }
 
 // Update implements cache.ReflectorStore.
 func (p *pods) Update(object any) error {
-	name, s := stateOf(object)
+	name, s, _ := stateOf(object)
 	if before, known := p.states[name]; !known || before != s {
-		p.states[name] = s
+		if known || len(p.states) < mostPods {
+			p.states[name] = s
+		}
 		p.changed()
 	}
 	return nil
@@ -100,7 +105,7 @@ func (p *pods) Update(object any) error {
 
 // Delete implements cache.ReflectorStore.
 func (p *pods) Delete(object any) error {
-	name, _ := stateOf(object)
+	name, _, _ := stateOf(object)
 	delete(p.states, name)
 	p.changed()
 	return nil

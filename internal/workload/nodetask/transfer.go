@@ -65,7 +65,7 @@ func Store(ctx context.Context, cluster Streams, node, path, local string) error
 	if err != nil {
 		return err
 	}
-	var answer strings.Builder
+	var answer workload.Answer
 	command := []string{"/bin/sh", "-c", storeScript, "store", path, strconv.FormatInt(size, 10), fmt.Sprintf("%x", sum.Sum(nil))}
 	err = onHost(ctx, cluster, node, size, command, io.NewSectionReader(file, 0, size), &answer)
 	if text := oneLine(answer.String()); text != receipt && (text != "" || err == nil) {

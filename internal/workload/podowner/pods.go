@@ -7,17 +7,34 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/workload"
 )
 
-// Pods lists the pods of a selector. The caller sets the deadline.
+// Pods lists the pods of a selector, with only their owners, Nodes and health. The caller sets the deadline.
 func Pods(ctx context.Context, c client.Reader, namespace string, labels *metav1.LabelSelector) ([]corev1.Pod, error) {
 	selector, err := metav1.LabelSelectorAsSelector(labels)
 	if err != nil {
 		return nil, err
 	}
-	list := &corev1.PodList{}
-	err = c.List(ctx, list, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
-	return list.Items, err
+	return workload.List(ctx, c, &corev1.PodList{}, keepHealth, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
+}
+
+func keepHealth(pod *corev1.Pod) bool {
+	states := func(all []corev1.ContainerStatus) (out []corev1.ContainerStatus) {
+		for _, c := range all {
+			out = append(out, corev1.ContainerStatus{Name: c.Name, Ready: c.Ready, RestartCount: c.RestartCount, State: c.State, LastTerminationState: c.LastTerminationState})
+		}
+		return out
+	}
+	pod.ManagedFields = nil
+	pod.Annotations = nil
+	pod.Spec = corev1.PodSpec{NodeName: pod.Spec.NodeName}
+	pod.Status = corev1.PodStatus{
+		Phase: pod.Status.Phase, Conditions: []corev1.PodCondition{Condition(pod, corev1.PodReady), Condition(pod, corev1.PodScheduled)},
+		InitContainerStatuses: states(pod.Status.InitContainerStatuses), ContainerStatuses: states(pod.Status.ContainerStatuses),
+	}
+	return true
 }
 
 // Condition returns a condition of a pod, the zero value for none.

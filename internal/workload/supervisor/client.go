@@ -162,7 +162,7 @@ func handshake(ctx context.Context, route Route, roots *x509.CertPool) (net.Conn
 func exchange(conn net.Conn, request *http.Request) ([]byte, error) {
 	transport := &http.Transport{
 		DialTLSContext:    func(context.Context, string, string) (net.Conn, error) { return conn, nil },
-		DisableKeepAlives: true,
+		DisableKeepAlives: true, MaxResponseHeaderBytes: maxBytes,
 	}
 	response, err := transport.RoundTrip(request)
 	if err != nil {

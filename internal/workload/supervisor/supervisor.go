@@ -58,6 +58,9 @@ func Members(ctx context.Context, url string, ca []byte, token string) ([]etcd.M
 	if err := json.Unmarshal(body, &info); err != nil {
 		return nil, fmt.Errorf("failed to parse the member list of the supervisor: %w", err)
 	}
+	if len(info.Members) > workload.MostServers {
+		return nil, etcd.ErrManyMembers
+	}
 	out := make([]etcd.Member, 0, len(info.Members))
 	for i := range info.Members {
 		m := &info.Members[i]
@@ -122,7 +125,7 @@ func get(ctx context.Context, url string, ca []byte, password string) ([]byte, e
 	}
 	transport := &http.Transport{
 		DialContext: (&net.Dialer{Timeout: timeouts.TCP()}).DialContext, TLSHandshakeTimeout: timeouts.Dial - timeouts.TCP(), ResponseHeaderTimeout: timeouts.Call,
-		TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true,
+		TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true, MaxResponseHeaderBytes: maxBytes,
 	}
 	response, err := (&http.Client{Transport: transport}).Do(request)
 	if err != nil {
