@@ -139,6 +139,18 @@ func TestANewFleetOpensNoGateAndShowsNothingOfTheOldOne(t *testing.T) {
 	}
 }
 
+func TestAnUnlimitedControlPlaneStoresNoNameOfAnotherFleet(t *testing.T) {
+	w := apart(t)
+	w.edit("prod", "bad")
+	w.edit("canary", "bad")
+	w.edit("canary")
+	w.expectWait("team-a/canary")
+	w.planes["prod"].Annotations[controlplanev1.RolloutOrderAnnotation] = controlplanev1.RolloutOrderUnlimited
+	w.group(nil)
+	w.pass(0)
+	w.g.Expect(w.planes["prod"].Status.Wave.Record).To(And(ContainSubstring(`"stops"`), Not(ContainSubstring("team-a"))))
+}
+
 func TestANamespaceThatCannotBeReadOpensNoGate(t *testing.T) {
 	for _, namespace := range []string{"team-a", "team-b"} {
 		w, labels := apart(t), map[string]string{"team-a": "both", "team-b": "both"}

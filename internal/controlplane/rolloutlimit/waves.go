@@ -76,6 +76,9 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 	}
 	e.seeGeneration(cp.Generation, seen.At)
 	e.See(spec, seen, q.Soak)
+	if at, isCounted := q.namespaces[cp.Namespace]; isCounted && at.err == nil && desired.IsUnlimited(cp) { // never judged
+		e.Record.Wait = q.inFleet(e.Record.Wait, at.fleet)
+	}
 	record := e.Record
 	report, err := q.reportOf(cp, e)
 	q.mu.Unlock()
