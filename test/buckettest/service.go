@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -31,6 +32,13 @@ type Service struct {
 	keeping bool
 	// failing and damaging are numbers of requests to come.
 	failing, damaging int
+
+	interceptor atomic.Pointer[func(http.ResponseWriter, *http.Request) bool]
+}
+
+// Intercept lets a function see each request first. The service handles those for which the function returns false.
+func (s *Service) Intercept(handled func(http.ResponseWriter, *http.Request) bool) {
+	s.interceptor.Store(&handled)
 }
 
 // SetDown makes the service respond that it is not available.
@@ -99,6 +107,9 @@ type prefix struct{ Prefix string }
 
 // ServeHTTP implements http.Handler.
 func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if handled := s.interceptor.Load(); handled != nil && (*handled)(w, r) {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.down || s.failing > 0 {

@@ -6,6 +6,7 @@
 package bucket
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -14,7 +15,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"path"
 	"strings"
 	"time"
@@ -37,9 +37,6 @@ const (
 	stallTimeout = 2 * time.Minute
 	// retries is the maximum number of attempts of one request.
 	retries = 3
-	// partSize is the size of the parts of an upload, and the most that an upload
-	// keeps in memory. S3's 10,000 parts then allow 156 GiB.
-	partSize = 16 << 20
 )
 
 // Keys of the metadata that RKE2 stores with each snapshot.
@@ -117,7 +114,7 @@ func New(s Settings) (*Bucket, error) {
 	}
 	client, err := minio.New(or(s.Endpoint, DefaultEndpoint), &minio.Options{
 		Creds: s.credentials(), Secure: !s.Insecure, Region: or(s.Region, defaultRegion),
-		BucketLookup: s.lookup(), Transport: transport, MaxRetries: retries,
+		BucketLookup: s.lookup(), Transport: limited{transport}, MaxRetries: retries,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("invalid S3 endpoint %q: %w", s.Endpoint, err)
@@ -161,6 +158,7 @@ func (s Settings) transport() (*http.Transport, error) {
 	// Snapshots are transferred as they are stored.
 	t.DisableCompression = true
 	t.ResponseHeaderTimeout = stallTimeout
+	t.MaxResponseHeaderBytes = maxHeader
 	t.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: s.SkipSSLVerify}
 	if len(s.EndpointCA) > 0 {
 		t.TLSClientConfig.RootCAs = x509.NewCertPool()
@@ -186,7 +184,8 @@ func (s Settings) transport() (*http.Transport, error) {
 func (b *Bucket) key(name string) string { return path.Join(b.folder, name) }
 
 // List returns the objects whose names begin with prefix, in the order of their
-// names. Objects in subfolders are omitted.
+// names. Objects in subfolders are omitted. The result is complete: beyond a limit,
+// the error is ErrLimit.
 func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
 	if strings.ContainsAny(prefix, `/\`) {
 		return nil, invalidName("list", prefix)
@@ -194,13 +193,23 @@ func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	folder, _ := path.Split(b.key("file"))
+	ctx = context.WithValue(ctx, budgetKey{}, &budget{isListing: true})
+	found := b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: folder + prefix, MaxKeys: pageEntries})
+	defer func() {
+		cancel()
+		for range found { //nolint:revive // the client's goroutine ends only if its last error is received
+		}
+	}()
 	var out []Object
-	for info := range b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: folder + prefix}) {
-		if info.Err != nil {
-			return nil, b.failed("list", prefix, info.Err)
+	var entries, names int
+	for info := range found {
+		entries++
+		names += len(info.Key)
+		if err := cmp.Or(info.Err, checkListing(entries, names, info.Key)); err != nil {
+			return nil, b.failed("list", prefix, err)
 		}
 		if !strings.HasSuffix(info.Key, "/") {
-			out = append(out, object(path.Base(info.Key), info))
+			out = append(out, Object{Name: path.Base(info.Key), Size: info.Size, Modified: info.LastModified})
 		}
 	}
 	return out, nil
@@ -233,63 +242,30 @@ func object(name string, info minio.ObjectInfo) Object {
 		if out.Metadata == nil {
 			out.Metadata = map[string]string{}
 		}
-		out.Metadata[strings.ToLower(key)] = value
+		out.Metadata[strings.ToLower(key)] = strings.Clone(value[:min(len(value), maxMetadata)])
 	}
 	return out
 }
 
 // Get writes the content of an object to w. After an error, w may contain a part
-// of the content.
+// of the content. Only w limits the size.
 func (b *Bucket) Get(ctx context.Context, name string, w io.Writer) error {
 	if !inFolder(name) {
 		return invalidName("read", name)
 	}
 	ctx, moving := watch(ctx)
 	defer moving.stop()
-	body, _, _, err := minio.Core{Client: b.client}.GetObject(ctx, b.name, b.key(name), minio.GetObjectOptions{})
+	download := &budget{}
+	body, _, _, err := minio.Core{Client: b.client}.GetObject(context.WithValue(ctx, budgetKey{}, download), b.name, b.key(name), minio.GetObjectOptions{})
 	if err != nil {
 		return b.failed("read", name, moving.cause(err))
 	}
 	defer func() { _ = body.Close() }()
+	download.isContent = true
 	if _, err := io.Copy(w, io.TeeReader(body, moving)); err != nil {
 		return b.failed("read", name, moving.cause(err))
 	}
 	return nil
-}
-
-// Put writes an object of exactly size bytes. The object appears only when it is
-// complete, and replaces an object of the same name. Each request carries
-// Content-MD5, the one checksum that all S3 services verify, and is repeated after a
-// temporary failure.
-func (b *Bucket) Put(ctx context.Context, name string, r io.Reader, size int64, metadata map[string]string) error {
-	if !isFileName(name) {
-		return invalidName("write", name)
-	}
-	ctx, moving := watch(ctx)
-	defer moving.stop()
-	options := minio.PutObjectOptions{
-		UserMetadata: metadata, ContentType: "application/octet-stream", PartSize: partSize, SendContentMd5: true, Progress: moving,
-		// Over plain HTTP the client would sign chunks, which not all services can read.
-		DisableContentSha256: true,
-	}
-	if _, err := b.client.PutObject(ctx, b.name, b.key(name), r, size, options); err != nil {
-		return b.failed("write", name, moving.cause(err))
-	}
-	return nil
-}
-
-// PutFile writes a local file as an object.
-func (b *Bucket) PutFile(ctx context.Context, name, path string, metadata map[string]string) error {
-	in, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = in.Close() }()
-	info, err := in.Stat()
-	if err != nil {
-		return err
-	}
-	return b.Put(ctx, name, in, info.Size(), metadata)
 }
 
 // Delete deletes an object and the extra metadata that RKE2 stored with the

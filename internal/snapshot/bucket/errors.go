@@ -23,6 +23,8 @@ var (
 	// ErrAccessDenied means that the S3 service rejects the credentials, or that
 	// the credentials do not permit the request.
 	ErrAccessDenied = errors.New("access denied")
+	// ErrLimit means that a reply of the S3 service exceeds a limit. Nothing of the reply is used.
+	ErrLimit = errors.New("the reply of the S3 service exceeds a limit")
 	// ErrUnreachable means that the S3 service does not respond, or responds that
 	// it is not available now.
 	ErrUnreachable = errors.New("the S3 service is unreachable")

@@ -76,7 +76,7 @@ func TestAReaderThatCannotSeekIsRepeated(t *testing.T) {
 	g.Expect(b.Put(t.Context(), "b", strings.NewReader("data"), 4, nil)).To(MatchError(bucket.ErrUnreachable))
 }
 
-func TestALargeUploadNeedsOnePartOfMemory(t *testing.T) {
+func TestALargeUploadKeepsNoPartInMemory(t *testing.T) {
 	g := NewWithT(t)
 	path := filepath.Join(t.TempDir(), "file")
 	g.Expect(os.WriteFile(path, nil, 0o600)).To(Succeed())
@@ -93,7 +93,7 @@ func TestALargeUploadNeedsOnePartOfMemory(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	g.Expect(b.PutFile(t.Context(), "large", path, nil)).To(Succeed())
 	runtime.ReadMemStats(&after)
-	g.Expect(after.TotalAlloc - before.TotalAlloc).To(BeNumerically("<", 24<<20))
+	g.Expect(after.TotalAlloc - before.TotalAlloc).To(BeNumerically("<", 8<<20))
 }
 
 func TestNamesStayInTheFolder(t *testing.T) {
