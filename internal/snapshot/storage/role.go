@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 )
@@ -51,13 +53,35 @@ func (r *CloudRole) check(namespace string, s3 *controlplanev1.EtcdS3) error {
 		return nil
 	}
 	target := namespace + "/" + cmp.Or(s3.Endpoint, bucket.DefaultEndpoint) + "/" + s3.Bucket
+	refusal := fmt.Errorf("%w for %s: set spec.%s.s3CredentialSecret, or add the bucket to the manager's flag --allow-cloud-role", ErrCloudRole, target, field)
 	// With these characters, the host of the URL would be only a part of the matched text.
-	if !strings.ContainsAny(s3.Endpoint, `#?@\`) {
-		for _, pattern := range r.allowed {
-			if matches, _ := path.Match(pattern, target); matches {
-				return nil
-			}
-		}
+	if strings.ContainsAny(s3.Endpoint, `#?@\`) {
+		return refusal
 	}
-	return fmt.Errorf("%w for %s: set spec.%s.s3CredentialSecret, or add the bucket to the manager's flag --allow-cloud-role", ErrCloudRole, target, field)
+	for _, pattern := range r.allowed {
+		if matches, _ := path.Match(pattern, target); !matches {
+			continue
+		}
+		detour := detourOf(s3)
+		if detour == "" || strings.HasSuffix(pattern, "/*/*") {
+			return nil
+		}
+		refusal = fmt.Errorf("%w for %s with %s: change that setting, or set spec.%s.s3CredentialSecret", ErrCloudRole, target, detour, field)
+	}
+	return refusal
+}
+
+// detourOf describes the setting by which signed requests could reach another server or bucket than the named one.
+// Empty for none.
+func detourOf(s3 *controlplanev1.EtcdS3) string {
+	hasProxy := s3.Proxy != "" && s3.Proxy != "none"
+	trustsOthers := s3.Insecure || !ptr.Deref(s3.EnforceSSLVerify, true) || s3.EndpointCASecret != nil
+	switch {
+	case hasProxy && trustsOthers:
+		return "a proxy that could read the requests, because of insecure, enforceSslVerify or endpointCAsecret"
+	case slices.Contains(strings.Split(strings.ReplaceAll(s3.Folder, `\`, "/"), "/"), ".."):
+		return "a folder that contains .."
+	default:
+		return ""
+	}
 }
