@@ -156,10 +156,12 @@ func TestProviders(t *testing.T) {
 
 func TestBadFlags(t *testing.T) {
 	for args, want := range map[string]string{
-		"--provider=all":  "use bootstrap, control-plane or both",
-		"--concurrency=0": "at least 1",
-		"start":           `unexpected argument "start"`,
-		"--no-such-flag":  "unknown flag",
+		"--provider=all":       "use bootstrap, control-plane or both",
+		"--concurrency=0":      "at least 1",
+		"start":                `unexpected argument "start"`,
+		"--no-such-flag":       "unknown flag",
+		"--scratch-limit=0":    "at least 1Mi",
+		"--scratch-limit=much": "such as 40Gi",
 		"--provider=bootstrap --decision-trace=f":  "--decision-trace requires --provider control-plane or both",
 		"--provider=bootstrap --runtime-extension": "--runtime-extension requires --provider control-plane or both",
 		"--tls-min-version=1.2.3":                  "unknown tls version",

@@ -8,4 +8,6 @@
   path: /spec/template/spec/volumes
   value:
   - name: scratch
-    emptyDir: {}
+    # The manager keeps to --scratch-limit. This limit must be higher, because the kubelet evicts a pod that exceeds it.
+    emptyDir:
+      sizeLimit: 42Gi

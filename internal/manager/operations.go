@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/rotation"
 	"github.com/drover-project/drover/internal/snapshot"
@@ -54,14 +55,15 @@ func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) ([]re
 		return nil, err
 	}
 	buckets, members := *observing.Storage, observing.Connector
+	transfers := &transfer.Queue{Dir: o.ScratchDir, Limit: o.ScratchLimit}
 	verifier := &restore.Reconciler{
-		Lifecycle: operation.Lifecycle{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), WatchFilter: o.WatchFilter},
-		Verifier:  &restore.Verifier{Live: mgr.GetAPIReader(), Storage: buckets, Members: members, ScratchDir: o.ScratchDir},
+		Lifecycle: operation.Lifecycle{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), WatchFilter: o.WatchFilter, Transfers: transfers},
+		Verifier:  &restore.Verifier{Live: mgr.GetAPIReader(), Storage: buckets, Members: members},
 		Observe: func(ctx context.Context, s *scope.Scope) (model.Observation, error) {
 			return observe.New(observing).Observe(ctx, s)
 		},
 	}
-	taker := &snapshot.Reconciler{Lifecycle: verifier.Lifecycle, Storage: buckets, Members: members, ScratchDir: o.ScratchDir}
+	taker := &snapshot.Reconciler{Lifecycle: verifier.Lifecycle, Storage: buckets, Members: members}
 	if slices.Contains(kinds, record.Rotations) {
 		err = (&rotation.Reconciler{Lifecycle: verifier.Lifecycle}).SetupWithManager(mgr)
 	}

@@ -3,7 +3,13 @@ package manager
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/drover-project/drover/internal/operation/transfer"
+	"github.com/drover-project/drover/internal/snapshot/file"
 )
 
 func TestCopiesOfAKilledManagerAreDeleted(t *testing.T) {
@@ -19,5 +25,18 @@ func TestCopiesOfAKilledManagerAreDeleted(t *testing.T) {
 	left, err := os.ReadDir(dir)
 	if err != nil || len(left) != 1 || left[0].Name() != "lost+found" {
 		t.Errorf("%v %v", left, err)
+	}
+}
+
+// The kubelet evicts a pod that exceeds the limit of its volume.
+func TestVolumeHasRoomForTheScratchLimit(t *testing.T) {
+	content, err := os.ReadFile("../../config/control-plane/scratch.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, text, _ := strings.Cut(string(content), "sizeLimit:")
+	size, err := resource.ParseQuantity(strings.TrimSpace(text))
+	if err != nil || size.Value() <= transfer.DefaultLimit || transfer.DefaultLimit <= 2*file.MaxSize {
+		t.Errorf("sizeLimit %s, default limit %d: %v", &size, transfer.DefaultLimit, err)
 	}
 }

@@ -4,7 +4,6 @@
 package operation
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +23,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
 // Target is what an object refers to. Both objects are from a cache.
@@ -69,8 +69,6 @@ type Kind[T Object] struct {
 	Owned bool
 	// Concurrency is the number of objects that are reconciled simultaneously.
 	Concurrency int
-	// Timeout is the timeout for one reconcile. The default is one minute.
-	Timeout time.Duration
 	// ControlPlaneChanged reports whether a change of the control plane needs a reconcile.
 	// It is optional. Changes of spec, labels, owners and pause always need one.
 	ControlPlaneChanged func(before, after *controlplanev1.RKE2ControlPlane) bool
@@ -78,11 +76,15 @@ type Kind[T Object] struct {
 	Watches []Watch
 	// Reconcile gets an object that was read without a cache, also if it is being deleted.
 	// It is not called during a pause, or if the Cluster does not match the watch filter.
-	// The result is the time until the next call, or zero to wait for a change.
+	// The result is the time until the next call, or zero to wait for a change. Requests to
+	// buckets belong in Continue.
 	Reconcile func(ctx context.Context, object T, t Target) (after time.Duration, err error)
 	// WhilePaused is called instead of Reconcile during a pause, with the kind and name of the
 	// paused object, or ThisObject. It is optional, and may only write the status.
 	WhilePaused func(ctx context.Context, object T, paused string) error
+	// Obsolete reports whether the work that runs in the background has lost its purpose, for a cause
+	// that only the kind knows. It is optional.
+	Obsolete func(ctx context.Context, object T, t Target) (bool, error)
 	// Gone is called if the object no longer exists. It is optional.
 	Gone func(ctx context.Context, key client.ObjectKey) error
 }
@@ -107,12 +109,16 @@ type Lifecycle struct {
 	// WatchFilter is the required value of the Cluster's label cluster.x-k8s.io/watch-filter.
 	// If empty, the objects of all Clusters are reconciled.
 	WatchFilter string
+	// Transfers is shared by all controllers of a manager. If nil, each controller has its own.
+	Transfers *transfer.Queue
 }
 
 // Paused reports whether the Cluster, the control plane or the object is paused. It reads
 // without a cache, because a pause can begin during long work. An object that no longer
 // exists, or was created again, counts as paused: the result of the work is not for it.
 func (l Lifecycle) Paused(ctx context.Context, object client.Object, t Target) (bool, error) {
+	ctx, cancel := transfer.Linger(ctx) // the pause may have canceled the work already
+	defer cancel()
 	all := []client.Object{object}
 	if t.Cluster != nil {
 		all = append(all, t.Cluster)
@@ -153,26 +159,61 @@ func paused(object client.Object) bool {
 // reconciler is the controller of one kind.
 type reconciler[T Object] struct {
 	Lifecycle
-	kind Kind[T]
+	kind       Kind[T]
+	background *background
 }
 
 // Reconcile implements reconcile.Reconciler.
-func (r reconciler[T]) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.kind.Timeout, time.Minute))
+func (r reconciler[T]) Reconcile(manager context.Context, req ctrl.Request) (ctrl.Result, error) {
+	ctx, cancel := context.WithTimeout(manager, time.Minute)
 	defer cancel()
-	// The cache can lack what the last reconcile wrote, and the work would be repeated.
+	if p := r.background.busy(req); p != nil {
+		return ctrl.Result{}, r.supervise(ctx, p)
+	}
+	p := r.background.begin(req)
+	defer p.end(manager)
+	return r.reconcile(context.WithValue(ctx, passKey{}, p), p)
+}
+
+// supervise cancels the work of a pass if its result is no longer wanted.
+func (r reconciler[T]) supervise(ctx context.Context, p *pass) error {
+	if p.basis.object == "" {
+		return nil
+	}
 	object := r.kind.New()
-	err := r.Live.Get(ctx, req.NamespacedName, object)
+	if err := r.Live.Get(ctx, p.request.NamespacedName, object); client.IgnoreNotFound(err) != nil {
+		return err
+	}
+	t, err := r.target(ctx, client.ObjectKey{Namespace: p.request.Namespace, Name: r.kind.ClusterName(object)})
+	if err != nil {
+		return err
+	}
+	obsolete := basisOf(object, t) != p.basis || r.filtersOut(t) || pausedOf(object, t) != ""
+	if !obsolete && r.kind.Obsolete != nil {
+		obsolete, err = r.kind.Obsolete(ctx, object, t)
+	}
+	if obsolete {
+		p.cancel()
+	}
+	return err
+}
+
+func (r reconciler[T]) reconcile(ctx context.Context, p *pass) (ctrl.Result, error) {
+	// The cache can lack what the last reconcile wrote, and the work would be repeated.
+	object, key := r.kind.New(), p.request.NamespacedName
+	err := r.Live.Get(ctx, key, object)
 	if apierrors.IsNotFound(err) && r.kind.Gone != nil {
-		return ctrl.Result{}, r.kind.Gone(ctx, req.NamespacedName)
+		p.restsOn(basis{})
+		return ctrl.Result{}, r.kind.Gone(ctx, key)
 	}
 	if err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	t, err := r.target(ctx, client.ObjectKey{Namespace: req.Namespace, Name: r.kind.ClusterName(object)})
+	t, err := r.target(ctx, client.ObjectKey{Namespace: key.Namespace, Name: r.kind.ClusterName(object)})
 	if err != nil || r.filtersOut(t) {
 		return ctrl.Result{}, err
 	}
+	p.restsOn(basisOf(object, t))
 	if paused := pausedOf(object, t); paused != "" {
 		if r.kind.WhilePaused != nil {
 			err = r.kind.WhilePaused(ctx, object, paused)

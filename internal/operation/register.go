@@ -1,15 +1,18 @@
 package operation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/util/workqueue"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -18,18 +21,24 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
 // Register adds the controller of a kind to a manager. An object is reconciled if the object,
 // its Cluster or the control plane appears, goes, or changes spec, labels, owners or pause.
 func Register[T Object](mgr ctrl.Manager, l Lifecycle, k Kind[T]) error {
-	r := reconciler[T]{Lifecycle: l, kind: k}
+	r := reconciler[T]{Lifecycle: l, kind: k, background: &background{
+		transfers: cmp.Or(l.Transfers, &transfer.Queue{}), passes: map[ctrl.Request]*pass{},
+		failures: workqueue.NewTypedItemExponentialFailureRateLimiter[ctrl.Request](100*time.Millisecond, 10*time.Minute),
+	}}
 	b := ctrl.NewControllerManagedBy(mgr).Named(k.Name).
 		WithOptions(controller.Options{MaxConcurrentReconciles: k.Concurrency}).
 		For(k.New(), on(changed)).
+		WatchesRawSource(source.Func(r.background.connect)).
 		Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.ofCluster), on(changed)).
 		Watches(&controlplanev1.RKE2ControlPlane{}, handler.EnqueueRequestsFromMapFunc(r.ofControlPlane), on(r.controlPlaneChanged))
 	for _, w := range k.Watches {
@@ -44,6 +53,7 @@ func Register[T Object](mgr ctrl.Manager, l Lifecycle, k Kind[T]) error {
 		}),
 		indexer.IndexField(ctx, &clusterv1.Cluster{}, k.Name, controlPlaneName),
 		b.Complete(r),
+		mgr.Add(r.background),
 	)
 	if err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", k.Name, err)

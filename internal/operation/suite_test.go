@@ -14,7 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/snapshot"
 	"github.com/drover-project/drover/internal/snapshot/storage"
@@ -30,20 +33,29 @@ var (
 	cached client.Reader
 	// live is the reader of the controllers.
 	live = &counting{}
+	// transfers is the queue of the controllers.
+	transfers = &transfer.Queue{Limit: 64 << 20}
 )
 
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, apiserver.WithControlPlaneManager(prepare)))
+	var err error
+	if transfers.Dir, err = os.MkdirTemp("", "scratch-"); err != nil {
+		panic(err)
+	}
+	code := apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, apiserver.WithControlPlaneManager(prepare))
+	_ = os.RemoveAll(transfers.Dir)
+	os.Exit(code)
 }
 
 // prepare runs the controllers of all kinds.
 func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 	api = admin
 	cached, live.Reader = mgr.GetClient(), mgr.GetAPIReader()
-	lifecycle, buckets := operation.Lifecycle{Client: mgr.GetClient(), Live: live, WatchFilter: filter}, storage.Storage{Reader: api}
+	lifecycle, buckets := operation.Lifecycle{Client: mgr.GetClient(), Live: live, WatchFilter: filter, Transfers: transfers}, storage.Storage{Reader: api}
 	snapshots := &snapshot.Reconciler{Lifecycle: lifecycle, Storage: buckets}
 	restores := &restore.Reconciler{Lifecycle: lifecycle, Verifier: &restore.Verifier{Live: api, Storage: buckets}}
+	restores.Observe = func(context.Context, *scope.Scope) (model.Observation, error) { return model.Observation{}, nil }
 	return errors.Join(snapshots.SetupWithManager(mgr), restores.SetupWithManager(mgr))
 }
 

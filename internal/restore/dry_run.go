@@ -9,15 +9,22 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/plan"
 )
 
 // dryRun verifies the data, and asks the planner what would stop a restore of these data. Only
 // the status keeps the result.
-func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (time.Duration, error) {
-	rec, retry, cause := r.attempt(ctx, object, s)
-	if rec != nil {
+func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, last *failure) (time.Duration, error) {
+	rec, retry, cause := r.attempt(ctx, object, s, last)
+	canceled := transfer.Canceled(ctx)
+	ctx, cancel := transfer.Linger(ctx)
+	defer cancel()
+	if rec != nil && rec.CopyBytes > 0 {
 		defer r.deleteFile(ctx, s, rec)
+	}
+	if canceled {
+		return 0, nil
 	}
 	if cause != nil {
 		rec = nil

@@ -3,6 +3,7 @@ package restore
 import (
 	"context"
 	"errors"
+	"time"
 
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -11,8 +12,19 @@ import (
 	"github.com/drover-project/drover/internal/input/filename"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/progress"
+	"github.com/drover-project/drover/internal/operation/transfer"
 )
+
+// end finishes a restore, in the background if a copy may have to be deleted.
+func (r *Reconciler) end(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *record.Operation) error {
+	if op.Record.Copy == "" && op.Record.Supersedes == "" {
+		return r.finish(ctx, object, s, op)
+	}
+	operation.Continue(ctx, transfer.Check, s.Cluster.Name, func(ctx context.Context) (time.Duration, error) { return 0, r.finish(ctx, object, s, op) })
+	return nil
+}
 
 // finish reports the end of a restore in its status. It first writes the end to the control plane and to the record,
 // where it is missing. Each of the three proves the end, so the restore does not run again if a tool resets the others.
@@ -72,7 +84,8 @@ func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
 	if s == nil || s.Paused() {
 		return err
 	}
-	return r.discard(ctx, s, key.Name, rec)
+	operation.Continue(ctx, transfer.Check, s.Cluster.Name, func(ctx context.Context) (time.Duration, error) { return 0, r.discard(ctx, s, key.Name, rec) })
+	return nil
 }
 
 // discard cancels the record of a restore that has not started, and deletes its copy. The

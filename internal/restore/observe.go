@@ -164,7 +164,7 @@ func (o Observer) copyOfData(ctx context.Context, s *scope.Scope) model.Fact[boo
 	case o.Storage == nil, op.RestoresOnHost(): // a host checks its copy itself
 		return model.Known(true, o.Now())
 	}
-	err := LookForCopy(ctx, *o.Storage, s.ControlPlane, op.Record)
+	err := lookInTurn(ctx, *o.Storage, s.ControlPlane, op.Record)
 	switch {
 	case errors.Is(err, bucket.ErrNotFound) && op.Phase() == record.Started:
 		return missing(fmt.Sprintf("the verified copy %s is no longer in the bucket", op.Record.Copy))

@@ -5,7 +5,6 @@ package restore
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 )
 
@@ -35,33 +35,17 @@ type Reconciler struct {
 	failures sync.Map
 }
 
-// failure is a failed verification. It is not repeated before a time, unless a spec changes.
-type failure struct {
-	specs string
-	until time.Time
-	err   error
-}
-
-const (
-	// verifications is the number of snapshots that are verified simultaneously. Each needs
-	// disk space and a processor.
-	verifications = 2
-	// verifyTimeout is the timeout for the verification of one snapshot.
-	verifyTimeout = 2 * time.Hour
-	// retryAfter is the minimum time until a failed verification is repeated.
-	retryAfter = 15 * time.Second
-	// recheckAfter is the time until the next look at objects that are not watched.
-	recheckAfter = 15 * time.Second
-)
+// recheckAfter is the time until the next look at objects that are not watched.
+const recheckAfter = 15 * time.Second
 
 // SetupWithManager registers the controller and its watches.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return operation.Register(mgr, r.Lifecycle, operation.Kind[*controlplanev1.RKE2Restore]{
-		Name: "rke2restore", Owned: true, Concurrency: verifications, Timeout: verifyTimeout,
+		Name: "rke2restore", Owned: true, Concurrency: 4,
 		New:         func() *controlplanev1.RKE2Restore { return &controlplanev1.RKE2Restore{} },
 		NewList:     func() client.ObjectList { return &controlplanev1.RKE2RestoreList{} },
 		ClusterName: func(object *controlplanev1.RKE2Restore) string { return object.Spec.ClusterName },
-		Reconcile:   r.reconcile, Gone: r.gone, ControlPlaneChanged: progressChanged,
+		Reconcile:   r.reconcile, Obsolete: r.obsolete, Gone: r.gone, ControlPlaneChanged: progressChanged,
 	})
 }
 
@@ -89,23 +73,57 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 	case s == nil:
 		return 0, r.report(ctx, object, waitingForCluster(object))
 	case q.DryRun:
-		return r.dryRun(ctx, object, s)
+		return r.queueAttempt(ctx, object, s, transfer.DryRun, func(ctx context.Context, last *failure) (time.Duration, error) {
+			return r.dryRun(ctx, object, s, last)
+		})
 	}
 	op, err := s.Subject().State(ctx, r.Live, object.Name, q)
 	if err != nil {
 		return 0, err
 	}
 	if op.Phase().Ended() {
-		return 0, r.finish(ctx, object, s, op)
+		return 0, r.end(ctx, object, s, op)
 	}
 	if current := s.Operation; isQueuedBehind(op, current) {
 		return recheckAfter, r.report(ctx, object, queued(current.Name))
 	}
-	// The copy of a restore that has started is never replaced: its source may be gone.
-	copyIsGone := op.Phase() == record.Verified && errors.Is(LookForCopy(ctx, r.Verifier.Storage, s.ControlPlane, op.Record), bucket.ErrNotFound)
-	if op.Phase() == record.Requested || copyIsGone {
-		return r.verify(ctx, object, s, op)
+	switch op.Phase() {
+	case record.Requested:
+		return r.queueAttempt(ctx, object, s, transfer.Restore, func(ctx context.Context, last *failure) (time.Duration, error) {
+			return r.verify(ctx, object, s, op, last)
+		})
+	case record.Verified:
+		operation.Continue(ctx, transfer.Check, s.Cluster.Name, func(ctx context.Context) (time.Duration, error) { return r.checkCopy(ctx, object, s, op) })
+		return 0, nil
+	default: // the copy of a restore that has started is never replaced: its source may be gone
+		return r.follow(ctx, object, s, op)
 	}
+}
+
+// checkCopy reports the progress of a verified restore. If the copy is gone, the record is discarded, and the data are
+// verified again.
+func (r *Reconciler) checkCopy(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *record.Operation) (time.Duration, error) {
+	if errors.Is(LookForCopy(ctx, r.Verifier.Storage, s.ControlPlane, op.Record), bucket.ErrNotFound) {
+		return time.Millisecond, r.discard(ctx, s, op.Name, op.Stored)
+	}
+	return r.follow(ctx, object, s, op)
+}
+
+// obsolete reports whether a restore has ended while its data are verified, for example because the planner has refused it.
+func (r *Reconciler) obsolete(ctx context.Context, object *controlplanev1.RKE2Restore, t operation.Target) (bool, error) {
+	if object.Spec.VerifyOnly || conditions.GetReason(object, controlplanev1.SnapshotVerifiedCondition) == controlplanev1.SnapshotVerifiedReason {
+		return false, nil
+	}
+	s, err := r.load(ctx, t)
+	if s == nil {
+		return false, err
+	}
+	op, err := s.Subject().State(ctx, r.Live, object.Name, record.RequestOf(object))
+	return err == nil && op.Phase().Ended(), err
+}
+
+// follow reports the progress of a restore that has a record.
+func (r *Reconciler) follow(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *record.Operation) (time.Duration, error) {
 	status := progressOf(s, op.Name, op.Record)
 	if err := r.tryIdentity(ctx, s, op.Name); secrets.IsDenied(err) {
 		status.completed.Message += "; " + err.Error()
@@ -145,62 +163,4 @@ func (r *Reconciler) load(ctx context.Context, t operation.Target) (*scope.Scope
 	}
 	t.ControlPlane = cp
 	return t.Scope(ctx, r.Live, r.Client)
-}
-
-// verify verifies the data and writes the record, on which the planner depends. A failure is
-// reported and repeated later, because the user may have to correct a Secret, the spec or the
-// bucket.
-func (r *Reconciler) verify(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *record.Operation) (time.Duration, error) {
-	if err := r.discard(ctx, s, op.Name, op.Stored); err != nil {
-		return 0, err
-	}
-	rec, retry, err := r.attempt(ctx, object, s)
-	if err != nil {
-		return retry, r.report(ctx, object, failed(err))
-	}
-	// The Cluster may have been paused meanwhile, for a move to another management cluster.
-	if paused, err := r.Paused(ctx, object, operation.Target{Cluster: s.Cluster, ControlPlane: s.ControlPlane}); paused || err != nil {
-		r.deleteCopy(ctx, s, rec)
-		return recheckAfter, err
-	}
-	// The write fails if the planner has refused the restore meanwhile.
-	if _, err := rec.Replacing(op.Stored).Save(ctx, r.Client, s.Cluster, op.Name); secrets.IsDenied(err) {
-		r.rememberFailure(object, s, retry, err)
-		return retry, r.report(ctx, object, failed(err))
-	} else if err != nil {
-		return 0, fmt.Errorf("failed to record the verified data: %w", err)
-	}
-	return recheckAfter, r.report(ctx, object, progressOf(s, op.Name, rec))
-}
-
-// attempt verifies the data once. retry is the time until the next attempt, so that a large
-// snapshot is not read all the time.
-func (r *Reconciler) attempt(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (rec *record.Record, retry time.Duration, err error) {
-	if stored, ok := r.failures.Load(client.ObjectKeyFromObject(object)); ok {
-		if f, _ := stored.(failure); f.specs == specsOf(object, s) && time.Until(f.until) > time.Second {
-			return nil, time.Until(f.until), f.err
-		}
-	}
-	if !conditions.IsFalse(object, controlplanev1.SnapshotVerifiedCondition) {
-		if err := r.report(ctx, object, verifying()); err != nil {
-			return nil, retryAfter, err
-		}
-	}
-	began := time.Now()
-	rec, err = r.Verifier.Verify(ctx, s, record.RequestOf(object))
-	retry = max(retryAfter, 10*time.Since(began))
-	if err != nil {
-		r.rememberFailure(object, s, retry, err)
-		ctrl.LoggerFrom(ctx).Info("The data to restore are not verified", "cause", err.Error())
-	}
-	return rec, retry, err
-}
-
-func (r *Reconciler) rememberFailure(object *controlplanev1.RKE2Restore, s *scope.Scope, retry time.Duration, err error) {
-	r.failures.Store(client.ObjectKeyFromObject(object), failure{specs: specsOf(object, s), until: time.Now().Add(retry), err: err})
-}
-
-// specsOf identifies the specs on which a verification depends.
-func specsOf(object *controlplanev1.RKE2Restore, s *scope.Scope) string {
-	return fmt.Sprint(object.UID, object.Generation, s.ControlPlane.Generation, s.Cluster.Generation)
 }

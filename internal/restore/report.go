@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/record"
@@ -69,6 +70,20 @@ func queued(other string) state {
 	return state{completed: pending(fmt.Sprintf("Waiting for RKE2Restore %s of the same Cluster", other))}
 }
 
+// waitingForPlace keeps the failure of an earlier attempt, which the control plane reports.
+func waitingForPlace(object *controlplanev1.RKE2Restore, why string) state {
+	if c := conditions.Get(object, controlplanev1.SnapshotVerifiedCondition); c != nil && c.Status == metav1.ConditionFalse {
+		return state{verified: *c, completed: pending(why + ". The last attempt has failed: " + c.Message)}
+	}
+	return state{verified: condition(metav1.ConditionUnknown, controlplanev1.QueuedReason, why), completed: pending(why)}
+}
+
+// verifyingAgain reports the failure of the last attempt until the next one ends.
+func verifyingAgain(object *controlplanev1.RKE2Restore) state {
+	c := conditions.Get(object, controlplanev1.SnapshotVerifiedCondition)
+	return unverified(c.Reason, c.Message)
+}
+
 func verifying() state {
 	return state{
 		verified:  condition(metav1.ConditionUnknown, controlplanev1.VerifyingReason, "Reading the data"),
@@ -81,9 +96,13 @@ func failed(err error) state {
 	if errors.Is(err, file.ErrDamaged) {
 		reason = controlplanev1.SnapshotDamagedReason
 	}
+	return unverified(reason, err.Error())
+}
+
+func unverified(reason, cause string) state {
 	return state{
-		verified:  condition(metav1.ConditionFalse, reason, err.Error()),
-		completed: pending("The data are not verified, and no server is deleted: " + err.Error()),
+		verified:  condition(metav1.ConditionFalse, reason, cause),
+		completed: pending("The data are not verified, and no server is deleted: " + cause),
 	}
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/file"
@@ -36,9 +37,6 @@ type Verifier struct {
 	Storage storage.Storage
 	// Members provides access to etcd members without quorum.
 	Members Members
-	// ScratchDir is the folder for snapshots while they are verified. If empty, the
-	// system's folder for temporary files is used.
-	ScratchDir string
 }
 
 // data is a source of an etcd snapshot.
@@ -106,11 +104,11 @@ func fileData(ctx context.Context, b storage.Store, o bucket.Object) data {
 
 // inspect stores the data on disk for the time of use.
 func (v *Verifier) inspect(ctx context.Context, d data, use func(path string, facts file.Facts) error) error {
-	dir, err := os.MkdirTemp(v.ScratchDir, "restore-")
+	dir, remove, err := transfer.MkdirTemp(ctx, "restore-")
 	if err != nil {
-		return fmt.Errorf("failed to create a directory for the snapshot: %w; --scratch-dir needs room for two copies of the data", err)
+		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
+	defer remove()
 	path, err := file.Receive(ctx, dir, d.size, d.write)
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 )
@@ -49,17 +50,23 @@ func isMoving(s *controlplanev1.RKE2Snapshot) bool {
 // delete deletes the file of a snapshot if requested and allowed, and releases the object.
 func (r *Reconciler) delete(ctx context.Context, s *controlplanev1.RKE2Snapshot, t operation.Target) (time.Duration, error) {
 	asksToDeleteFile := s.Spec.DeletionPolicy == controlplanev1.SnapshotDelete && !isMoving(s)
-	if controllerutil.ContainsFinalizer(s, controlplanev1.RKE2SnapshotFinalizer) && asksToDeleteFile && fileOf(s) != "" {
-		switch err := r.deleteFile(ctx, s, t); {
-		case err == nil, errors.Is(err, bucket.ErrNotFound):
-		case errors.Is(err, errChanged):
-			return r.RetryAfter, nil
-		case errors.As(err, &kept{}), errors.Is(err, errOtherCluster), errors.Is(err, bucket.ErrInvalidName), errors.Is(err, storage.ErrNoBucket):
-			r.recorder.Eventf(s, nil, corev1.EventTypeWarning, fileKeptEvent, "Delete", "File %.200q is not deleted: %.700s", fileOf(s), err.Error())
-			ctrl.LoggerFrom(ctx).Info("The file is not deleted", "file", fileOf(s), "cause", err.Error())
-		default:
-			return r.RetryAfter, r.report(ctx, s, bucket.Object{}, fmt.Errorf("%w: %w; to keep the file, set deletionPolicy to Retain", errDeletion, err))
-		}
+	if !controllerutil.ContainsFinalizer(s, controlplanev1.RKE2SnapshotFinalizer) || !asksToDeleteFile || fileOf(s) == "" {
+		return 0, r.setFinalizer(ctx, s, false)
+	}
+	operation.Continue(ctx, transfer.Lookup, s.Spec.ClusterName, func(ctx context.Context) (time.Duration, error) { return r.deleteWithFile(ctx, s, t) })
+	return 0, nil
+}
+
+func (r *Reconciler) deleteWithFile(ctx context.Context, s *controlplanev1.RKE2Snapshot, t operation.Target) (time.Duration, error) {
+	switch err := r.deleteFile(ctx, s, t); {
+	case err == nil, errors.Is(err, bucket.ErrNotFound):
+	case errors.Is(err, errChanged):
+		return r.RetryAfter, nil
+	case errors.As(err, &kept{}), errors.Is(err, errOtherCluster), errors.Is(err, bucket.ErrInvalidName), errors.Is(err, storage.ErrNoBucket):
+		r.recorder.Eventf(s, nil, corev1.EventTypeWarning, fileKeptEvent, "Delete", "File %.200q is not deleted: %.700s", fileOf(s), err.Error())
+		ctrl.LoggerFrom(ctx).Info("The file is not deleted", "file", fileOf(s), "cause", err.Error())
+	default:
+		return r.RetryAfter, r.report(ctx, s, bucket.Object{}, fmt.Errorf("%w: %w; to keep the file, set deletionPolicy to Retain", errDeletion, err))
 	}
 	return 0, r.setFinalizer(ctx, s, false)
 }

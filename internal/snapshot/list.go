@@ -23,6 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 )
@@ -81,15 +82,26 @@ func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	case secrets.IsNotFound(failure) && !scope.Initialized(cp):
 		return r.RetryAfter, nil // a Secret without the cluster's label is not watched
 	}
-	var found listing
-	if failure == nil {
-		found, failure = r.read(ctx, cp, own)
-	}
+	operation.Continue(ctx, transfer.Listing, t.Cluster.Name, func(ctx context.Context) (time.Duration, error) {
+		var found listing
+		if failure == nil {
+			found, failure = r.read(ctx, cp, own)
+		}
+		return r.reportListing(ctx, cp, t, found, failure)
+	})
+	return 0, nil
+}
+
+// reportListing writes the result of a listing. A listing that has failed changes no RKE2Snapshot.
+func (r *Reconciler) reportListing(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, t operation.Target, found listing, failure error) (time.Duration, error) {
 	if paused, err := r.Paused(ctx, cp, t); paused || err != nil {
 		return r.RetryAfter, err
 	}
+	if transfer.Canceled(ctx) {
+		return 0, nil
+	}
 	if failure != nil {
-		if onHost { // there is no condition for the cause
+		if desired.KeepsSnapshotsOnHost(cp) { // there is no condition for the cause
 			r.recorder.Eventf(cp, nil, corev1.EventTypeWarning, hostUnlistedEvent, "List", "Failed to list the snapshots on the host: %.700s", failure.Error())
 		}
 		return r.RetryAfter, r.publish(ctx, cp, unlisted(cp, failure))

@@ -14,6 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 )
 
@@ -32,8 +33,35 @@ func (r *Reconciler) reconcile(ctx context.Context, s *controlplanev1.RKE2Snapsh
 	if c := conditions.Get(s, controlplanev1.SnapshotAvailableCondition); c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == s.Generation {
 		return 0, nil // the listing notices that a file is gone
 	}
+	queued := operation.Continue(ctx, classOf(s), s.Spec.ClusterName, func(ctx context.Context) (time.Duration, error) { return r.provide(ctx, s, t) })
+	if queued != "" {
+		return 0, r.reportQueued(ctx, s, queued)
+	}
+	return 0, nil
+}
+
+// classOf returns the work that a snapshot needs.
+func classOf(s *controlplanev1.RKE2Snapshot) transfer.Class {
+	switch _, beforeRollout := s.Labels[controlplanev1.RolloutSnapshotLabel]; {
+	case fileOf(s) != "":
+		return transfer.Lookup
+	case beforeRollout, s.Annotations[controlplanev1.RotationAnnotation] != "":
+		return transfer.RequiredSnapshot
+	default:
+		return transfer.Snapshot
+	}
+}
+
+// provide looks for the file of a snapshot, or takes the snapshot.
+func (r *Reconciler) provide(ctx context.Context, s *controlplanev1.RKE2Snapshot, t operation.Target) (time.Duration, error) {
+	if err := r.reportBegun(ctx, s); err != nil {
+		return 0, err
+	}
 	began := time.Now()
 	o, failure := r.ownFile(ctx, s, t)
+	canceled := transfer.Canceled(ctx)
+	ctx, cancel := transfer.Linger(ctx)
+	defer cancel()
 	if s.Spec.File == "" && o.Name != "" {
 		if paused, err := r.Paused(ctx, s, t); paused || err != nil {
 			return 0, err
@@ -41,6 +69,9 @@ func (r *Reconciler) reconcile(ctx context.Context, s *controlplanev1.RKE2Snapsh
 		if err := r.recordFile(ctx, s, o.Name); err != nil {
 			return 0, err
 		}
+	}
+	if canceled {
+		return 0, nil
 	}
 	var after time.Duration
 	switch {

@@ -43,9 +43,6 @@ type Reconciler struct {
 	Storage storage.Storage
 	// Members provides access to etcd members.
 	Members Members
-	// ScratchDir is the folder for new snapshots until they are in the bucket. If empty,
-	// the system's folder for temporary files is used.
-	ScratchDir string
 	// RetryAfter is the time until a failed snapshot, deletion or listing is repeated. The
 	// default is one minute.
 	RetryAfter time.Duration
@@ -74,15 +71,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			New:         func() *controlplanev1.RKE2Snapshot { return &controlplanev1.RKE2Snapshot{} },
 			NewList:     func() client.ObjectList { return &controlplanev1.RKE2SnapshotList{} },
 			ClusterName: func(s *controlplanev1.RKE2Snapshot) string { return s.Spec.ClusterName },
-			Concurrency: 2, Timeout: time.Hour, Reconcile: r.reconcile,
+			Concurrency: 4, Reconcile: r.reconcile,
 		}),
 		operation.Register(mgr, r.Lifecycle, operation.Kind[*controlplanev1.RKE2ControlPlane]{
 			Name:        "rke2snapshot-list",
 			New:         func() *controlplanev1.RKE2ControlPlane { return &controlplanev1.RKE2ControlPlane{} },
 			NewList:     func() client.ObjectList { return &controlplanev1.RKE2ControlPlaneList{} },
 			ClusterName: clusterOf,
-			// A listing mostly waits, and an unreachable bucket must not delay the tokens of others.
-			Concurrency: 10, Timeout: 5 * time.Minute, Reconcile: r.list,
+			Concurrency: 10, Reconcile: r.list,
 			ControlPlaneChanged: listingOutdated, Gone: forget,
 			Watches: []operation.Watch{{Kind: &corev1.Secret{}, ClusterName: clusterOfToken}, {Kind: &controlplanev1.RKE2Snapshot{}, ClusterName: clusterOfRequested}},
 		}),

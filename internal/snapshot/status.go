@@ -45,6 +45,31 @@ func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 	}, c)
 }
 
+// reportQueued says why a request waits. The result of an earlier attempt stays, because it says more.
+func (r *Reconciler) reportQueued(ctx context.Context, s *controlplanev1.RKE2Snapshot, why string) error {
+	_, listed := s.Labels[controlplanev1.ScheduledSnapshotLabel]
+	if hasResult := conditions.Has(s, controlplanev1.SnapshotAvailableCondition) && !isQueued(s); listed || hasResult {
+		return nil
+	}
+	c := metav1.Condition{Type: controlplanev1.SnapshotAvailableCondition, Status: metav1.ConditionFalse, Reason: controlplanev1.QueuedReason, Message: why}
+	return operation.Report(ctx, r.Client, s, func(s *controlplanev1.RKE2Snapshot) { operation.SetVerdict(s, c, false, "") }, c)
+}
+
+// reportBegun ends the report of a wait. While the first attempt runs, there is no condition Available.
+func (r *Reconciler) reportBegun(ctx context.Context, s *controlplanev1.RKE2Snapshot) error {
+	if !isQueued(s) {
+		return nil
+	}
+	return operation.Report(ctx, r.Client, s, func(s *controlplanev1.RKE2Snapshot) {
+		conditions.Delete(s, controlplanev1.SnapshotAvailableCondition)
+		operation.SetVerdict(s, metav1.Condition{Reason: controlplanev1.SnapshotPendingReason, Message: "The request is no longer waiting, and has begun"}, false, "")
+	})
+}
+
+func isQueued(s *controlplanev1.RKE2Snapshot) bool {
+	return conditions.GetReason(s, controlplanev1.SnapshotAvailableCondition) == controlplanev1.QueuedReason
+}
+
 func reasonOf(failure error) string {
 	switch {
 	case errors.Is(failure, errDeletion):

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/input/filename"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/file"
@@ -58,9 +58,12 @@ func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, c
 		}
 	}
 	name, err := r.take(ctx, cp, b, base, own)
-	if err != nil {
+	if err != nil && (name == "" || !transfer.Canceled(ctx)) {
 		return bucket.Object{}, err
 	}
+	// A canceled upload may have been complete, and the deletion of the snapshot needs the name.
+	ctx, cancel := transfer.Linger(ctx)
+	defer cancel()
 	return b.Stat(ctx, name)
 }
 
@@ -75,6 +78,9 @@ func takeOnHost(ctx context.Context, s *controlplanev1.RKE2Snapshot, cp *control
 	if complete := bucket.Snapshots(existing); len(complete) > 0 {
 		return complete[0], nil
 	}
+	// RKE2 does not stop with the request, and the deletion of the snapshot needs the name.
+	ctx, cancel := transfer.Linger(ctx)
+	defer cancel()
 	name, err := d.Save(ctx, base)
 	if err != nil {
 		return bucket.Object{}, err
@@ -140,11 +146,11 @@ func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	if err != nil {
 		return "", err
 	}
-	dir, err := os.MkdirTemp(r.ScratchDir, "snapshot-")
+	dir, remove, err := transfer.MkdirTemp(ctx, "snapshot-")
 	if err != nil {
-		return "", fmt.Errorf("failed to create a directory for the snapshot: %w", err)
+		return "", err
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
+	defer remove()
 	path, err := file.Receive(ctx, dir, from.size, from.write)
 	if err != nil {
 		return "", err

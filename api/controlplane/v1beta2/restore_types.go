@@ -128,6 +128,7 @@ const (
 	// snapshot, and a prepared copy is in the bucket. No server is deleted before.
 	//   - True, [SnapshotVerifiedReason]
 	//   - Unknown, [WaitingForClusterReason]
+	//   - Unknown, [QueuedReason]
 	//   - Unknown, [VerifyingReason]
 	//   - False, [VerificationFailedReason]
 	//   - False, [SnapshotDamagedReason]
@@ -151,6 +152,9 @@ const (
 	// SnapshotVerifiedReason means that the snapshot can be restored. The message contains warnings, such as the
 	// Secrets that the restore changes.
 	SnapshotVerifiedReason = "Verified"
+	// QueuedReason means that the request waits for other transfers, and the message says for which. The request begins
+	// by itself.
+	QueuedReason = "Queued"
 	// VerifyingReason means that the snapshot is being read.
 	VerifyingReason = "Verifying"
 	// VerificationFailedReason means that the snapshot can't be used. The message contains the cause and the solution.

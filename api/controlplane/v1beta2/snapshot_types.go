@@ -75,6 +75,7 @@ const (
 	// object also has Reconciling or Stalled with the same reason. Stalled is for FileMissing, InvalidName and
 	// OtherCluster.
 	//   - True, [SnapshotAvailableReason]
+	//   - False, [QueuedReason]
 	//   - False, [SnapshotPendingReason]
 	//   - False, [SnapshotFileDamagedReason]
 	//   - False, [SnapshotFileMissingReason]

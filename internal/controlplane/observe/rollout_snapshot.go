@@ -119,6 +119,8 @@ func (o *Observer) stateOf(name string, found *controlplanev1.RKE2Snapshot, err 
 	switch c := conditions.Get(found, controlplanev1.SnapshotAvailableCondition); {
 	case c == nil:
 		out.Available = model.Unknown[bool]("the snapshot is being taken", o.Now())
+	case c.Reason == controlplanev1.QueuedReason:
+		out.Available = model.Unknown[bool]("the snapshot is queued behind other transfers", o.Now())
 	case c.Status == metav1.ConditionTrue:
 		out.Available = model.Known(true, o.Now())
 	default:

@@ -12,6 +12,8 @@ import (
 	"runtime/debug"
 	"sync/atomic"
 	"time"
+
+	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
 // bbolt trusts its files: a damaged page causes a panic in a goroutine of bbolt, a
@@ -26,7 +28,12 @@ const (
 	exitCrash  = 2
 	exitMemory = 3
 	exitTime   = 4
+	// exitShare means that the database may be intact, but needs more memory than the manager can spare.
+	exitShare = 5
 )
+
+// maxAnswer is the limit for the answer of the child process in bytes. 5,000 Nodes need about 1 MiB.
+const maxAnswer = 8 << 20
 
 // task is the input of the child process.
 type task struct {
@@ -40,6 +47,8 @@ type task struct {
 	// A slow disk or a busy host uses no processor time.
 	Memory int64
 	Time   time.Duration
+	// Share is the most memory in bytes that the manager can spare, and Space the limit for Out. Zero means no limit.
+	Share, Space int64
 }
 
 // answer is the output of the child process.
@@ -49,6 +58,8 @@ type answer struct {
 	Bootstraps int
 	// Damage describes a fault of the file, Failure any other error.
 	Damage, Failure string
+	// Outgrown stands for errOutgrown.
+	Outgrown bool
 }
 
 // damage is an ErrDamaged with a cause. The cause never quotes the file.
@@ -64,7 +75,9 @@ func (damage) Unwrap() error { return ErrDamaged }
 var executable = os.Executable
 
 func newTask(in, out string, size int64) task {
-	return task{In: in, Out: out, Memory: 128<<20 + size/32, Time: time.Minute + time.Duration(size>>20)*time.Second}
+	// The manifests set GOMEMLIMIT to the limit of the container, which includes the child.
+	share := max(128<<20, debug.SetMemoryLimit(-1)/2)
+	return task{In: in, Out: out, Memory: 128<<20 + size/32, Share: share, Time: time.Minute + time.Duration(size>>20)*time.Second}
 }
 
 // start starts the child process, which ends when input is closed. The system
@@ -94,17 +107,28 @@ func (t task) start(ctx context.Context) (child *exec.Cmd, input io.Closer, outp
 
 // run carries out the task in a child process.
 func (t task) run(ctx context.Context) (answer, error) {
+	release, err := transfer.Process(ctx)
+	if err != nil {
+		return answer{}, err
+	}
+	defer release()
 	child, _, output, err := t.start(ctx)
 	if err != nil {
 		return answer{}, fmt.Errorf("failed to start the process that reads the snapshot: %w", err)
 	}
 	var started bool
 	var a answer
-	messages := gob.NewDecoder(output)
+	limited := &io.LimitedReader{R: output, N: maxAnswer}
+	messages := gob.NewDecoder(limited)
 	if messages.Decode(&started) == nil && messages.Decode(&a) == nil {
 		_ = child.Process.Kill()
 		_ = child.Wait()
 		return a, a.err()
+	}
+	if limited.N == 0 {
+		_ = child.Process.Kill()
+		_ = child.Wait()
+		return answer{}, damage(fmt.Sprintf("the names of the Nodes and the bootstrap data exceed the limit of %d MiB", maxAnswer>>20))
 	}
 	_ = child.Wait()
 	switch code := child.ProcessState.ExitCode(); {
@@ -114,6 +138,8 @@ func (t task) run(ctx context.Context) (answer, error) {
 		return answer{}, damage("the pages of the database are inconsistent")
 	case started && code == exitMemory:
 		return answer{}, damage("reading the database exceeds the memory limit")
+	case started && code == exitShare:
+		return answer{}, fmt.Errorf("reading the database needs more than %d MiB of memory: raise the memory limit of the manager", t.Share>>20)
 	case started && code == exitTime:
 		return answer{}, damage("reading the database does not end")
 	}
@@ -125,6 +151,8 @@ func (a answer) err() error {
 	switch {
 	case a.Damage != "":
 		return damage(a.Damage)
+	case a.Outgrown:
+		return errOutgrown
 	case a.Failure != "":
 		return errors.New(a.Failure)
 	}
@@ -159,13 +187,14 @@ func serve() error {
 	debug.SetMaxStack(16 << 20)
 	var memory atomic.Int64
 	memory.Store(t.Memory)
-	go watch(&memory, t.Time)
+	go t.watch(&memory)
 
 	a, err := t.carryOut(func(bytes int64) { memory.Add(bytes) })
 	if cause, ok := errors.AsType[damage](err); ok {
 		a.Damage = string(cause)
 	} else if err != nil {
 		a.Failure = err.Error()
+		a.Outgrown = errors.Is(err, errOutgrown)
 	}
 	return messages.Encode(a)
 }
@@ -184,15 +213,18 @@ func (t task) carryOut(allow func(bytes int64)) (answer, error) {
 }
 
 // watch ends the child process at its limits.
-func watch(memory *atomic.Int64, limit time.Duration) {
+func (t task) watch(memory *atomic.Int64) {
 	var stats runtime.MemStats
 	for range time.Tick(20 * time.Millisecond) {
-		if processorTime() > limit {
+		if processorTime() > t.Time {
 			os.Exit(exitTime)
 		}
 		runtime.ReadMemStats(&stats)
 		if int64(stats.HeapAlloc) > memory.Load() {
 			os.Exit(exitMemory)
+		}
+		if t.Share > 0 && int64(stats.HeapAlloc) > t.Share {
+			os.Exit(exitShare)
 		}
 	}
 }

@@ -39,4 +39,13 @@ func TestDatabaseLargerThanTheHeap(t *testing.T) {
 	info, err := os.Stat(copying.Out)
 	g.Expect(err).NotTo(gomega.HaveOccurred())
 	g.Expect(info.Size()).To(gomega.BeNumerically(">", size))
+
+	t.Log("the child stops at the end of its space, and of the memory that the manager can spare")
+	copying.Space = 16 << 20
+	g.Expect(copying.runInSpace(t.Context())).To(gomega.MatchError(errOutgrown))
+	info, err = os.Stat(copying.Out)
+	g.Expect(err).NotTo(gomega.HaveOccurred())
+	g.Expect(info.Size()).To(gomega.BeNumerically("<", copying.Space+3*batchSize))
+	copying.Space, copying.Share = 2*size, 1
+	g.Expect(copying.runInSpace(t.Context())).To(gomega.And(gomega.MatchError(gomega.ContainSubstring("raise the memory limit")), gomega.Not(gomega.MatchError(ErrDamaged))))
 }

@@ -3,6 +3,7 @@ package file
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -12,6 +13,8 @@ import (
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+
+	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
 const (
@@ -43,24 +46,44 @@ func prepare(ctx context.Context, in, out string, sealed []byte, stays string) e
 		return err
 	}
 	partial := out + ".partial"
-	// bbolt would add to the file of an interrupted attempt.
-	if err := os.Remove(partial); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	if err := needSpace(filepath.Dir(out), 0, size); err != nil {
-		return err
-	}
 	defer func() { _ = os.Remove(partial) }()
 	copying := newTask(in, partial, size)
 	copying.Sealed = sealed
 	copying.Stays = stays
-	if _, err := copying.run(ctx); err != nil {
-		return fmt.Errorf("failed to copy the snapshot: %w", err)
+	// Most copies are smaller than their original. Only the child finds out.
+	for copying.Space = size; ; copying.Space += copying.Space / 2 {
+		if err = copying.runInSpace(ctx); !errors.Is(err, errOutgrown) {
+			break
+		}
+	}
+	if err != nil {
+		return err
 	}
 	if err := appendChecksum(ctx, partial); err != nil {
 		return fmt.Errorf("failed to complete the copy of the snapshot: %w", explainFull(err))
 	}
 	return os.Rename(partial, out)
+}
+
+// errOutgrown means that a copy needs more space than its task has.
+var errOutgrown = errors.New("the copy is larger than expected")
+
+// runInSpace takes the space for the copy of a task, and runs the task.
+func (t task) runInSpace(ctx context.Context) error {
+	// bbolt would add to the file of an interrupted attempt.
+	if err := os.Remove(t.Out); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if err := transfer.Grow(ctx, t.Space); err != nil {
+		return err
+	}
+	if err := needSpace(filepath.Dir(t.Out), 0, t.Space); err != nil {
+		return err
+	}
+	if _, err := t.run(ctx); err != nil {
+		return fmt.Errorf("failed to copy the snapshot: %w", err)
+	}
+	return nil
 }
 
 // previousServers returns the keys that tie the name of a server to its host. A restore
@@ -89,7 +112,7 @@ func (d *database) writeCopy(t task, facts Facts, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	w, omitted := &writer{db: db}, previousServers(facts.Nodes, t.Stays)
+	w, omitted := &writer{db: db, space: t.Space}, previousServers(facts.Nodes, t.Stays)
 	err = d.tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		if err := w.begin(name); err != nil {
 			return err
@@ -125,12 +148,26 @@ type writer struct {
 	name    []byte
 	bucket  *bbolt.Bucket
 	pending int
+	// space is the limit for the file in bytes, zero for none.
+	space int64
+}
+
+// commit commits what was put, and returns the size of the database.
+func (w *writer) commit() (size int64, err error) {
+	if err := w.bucket.Tx().Commit(); err != nil {
+		return 0, err
+	}
+	err = w.db.View(func(tx *bbolt.Tx) error { size = tx.Size(); return nil })
+	if w.space > 0 && size+sha256.Size > w.space {
+		return 0, errOutgrown
+	}
+	return size, err
 }
 
 // begin commits what was put, and continues with a bucket.
 func (w *writer) begin(name []byte) error {
 	if w.bucket != nil {
-		if err := w.bucket.Tx().Commit(); err != nil {
+		if _, err := w.commit(); err != nil {
 			return err
 		}
 	}
@@ -183,12 +220,12 @@ func (w *writer) markCompacted(main int64) error {
 
 // close commits what was put, and ends the file after its last page.
 func (w *writer) close() error {
-	if err := w.bucket.Tx().Commit(); err != nil {
+	size, err := w.commit()
+	if err != nil {
 		return err
 	}
-	path, size := w.db.Path(), int64(0)
-	err := w.db.View(func(tx *bbolt.Tx) error { size = tx.Size(); return nil })
-	if err = errors.Join(err, w.db.Close()); err != nil {
+	path := w.db.Path()
+	if err := w.db.Close(); err != nil {
 		return err
 	}
 	return os.Truncate(path, size)

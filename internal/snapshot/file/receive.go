@@ -12,6 +12,8 @@ import (
 	"io/fs"
 	"math"
 	"os"
+
+	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
 const (
@@ -20,7 +22,7 @@ const (
 	// into memory.
 	maxDirectory = 1 << 20
 	// bufferSize is the size of a write, and more than headSize.
-	bufferSize = 1 << 20
+	bufferSize = 256 << 10
 )
 
 // Receive stores what write writes in the folder, and returns the path of the unpacked
@@ -30,6 +32,9 @@ const (
 func Receive(ctx context.Context, dir string, size int64, write func(io.Writer) error) (string, error) {
 	if size > MaxSize {
 		return "", errTooLarge
+	}
+	if err := transfer.Expect(ctx, size); err != nil {
+		return "", err
 	}
 	if err := needSpace(dir, 0, size); err != nil {
 		return "", err
@@ -152,6 +157,9 @@ func (s *sink) admit(b []byte) error {
 			if err != nil {
 				return err
 			}
+			if err := transfer.Expect(s.ctx, size); err != nil {
+				return err
+			}
 			s.expected = size
 			s.limit = size + maxPadding
 		}
@@ -162,6 +170,9 @@ func (s *sink) admit(b []byte) error {
 		return errTooLarge
 	case size > s.limit:
 		return errTooLong
+	}
+	if err := transfer.Grow(s.ctx, int64(len(b))); err != nil {
+		return err
 	}
 	return needSpace(s.dir, s.written, max(size, s.expected))
 }

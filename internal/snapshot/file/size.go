@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"hash/fnv"
 	"syscall"
+
+	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
 // MaxSize is the limit for a snapshot in bytes, both packed and unpacked: twice
@@ -75,6 +77,12 @@ func databaseSize(head []byte) (int64, error) {
 
 // freeSpace is a variable for tests.
 var freeSpace = availableBytes
+
+// availableBytes returns the free space of a folder's volume, if the space is known.
+func availableBytes(dir string) (int64, bool) {
+	free, size := transfer.Volume(dir)
+	return free, size > 0
+}
 
 // needSpace returns an error if a file in dir can't grow from written to size bytes.
 func needSpace(dir string, written, size int64) error {
