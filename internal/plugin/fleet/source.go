@@ -199,7 +199,9 @@ func (s *Source) clusters(all []objects) []Cluster {
 		}
 		c := Describe(owner, cp, now)
 		c.KeysUnchecked = all[1] == nil
-		c.HasSlot = c.HasSlot && (c.KeysUnchecked || named[keyOf(cp)]) // a control plane without a Cluster has none
+		// A control plane without a Cluster has no slot. Only the manager knows whether it still waits for a missing owner.
+		mayHaveCluster := c.KeysUnchecked || (owner == nil && scope.OwnerName(cp) != "")
+		c.HasSlot = c.HasSlot && (named[keyOf(cp)] || mayHaveCluster)
 		out = append(out, c)
 	}
 	slices.SortFunc(out, Compare)
