@@ -82,6 +82,14 @@ func TestCommandLine(t *testing.T) {
 	_, code = c.lab("kubectl", "auth", "can-i", "--as=nobody", "delete", "nodes")
 	g.Expect(code).To(Equal(1), "kubectl's exit code is the lab's")
 
+	output, code = c.lab("kubectl", "create", "rolebinding", "editor", "--clusterrole=edit", "--user=editor")
+	g.Expect(code).To(BeZero(), output)
+	g.Eventually(func() int {
+		_, code := c.lab("kubectl", "auth", "can-i", "--as=editor", "create", "secrets")
+		return code
+	}, commandTimeout, time.Second).
+		Should(BeZero(), "roles are aggregated")
+
 	// The lab dies a sudden death; the next one starts all the same.
 	g.Expect(syscall.Kill(c.first(), syscall.SIGKILL)).To(Succeed())
 	g.Eventually(func() int { _, code := c.lab("status"); return code }, time.Minute).Should(Equal(1))

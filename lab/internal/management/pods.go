@@ -41,8 +41,10 @@ func (p *Plane) apiServerFlags() []string {
 // controllers returns the programs that Start does not wait for.
 func (p *Plane) controllers() []*program {
 	if !p.config.Pods {
-		// This controller manager only cleans up after deleted owners and namespaces.
-		return []*program{p.controllerManager("--controllers=garbage-collector-controller,namespace-controller")}
+		// This controller manager only cleans up after deleted owners and namespaces, and fills roles such as view and edit.
+		return []*program{
+			p.controllerManager("--controllers=garbage-collector-controller,namespace-controller,clusterrole-aggregation-controller"),
+		}
 	}
 	key := filepath.Join(p.dir("kube-apiserver"), "tls.key")
 	return []*program{
