@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -90,7 +88,7 @@ func (o *operator) openWindow(ctx context.Context, _ string) {
 }
 
 func (o *operator) occupy(ctx context.Context, _ string) {
-	o.loseWindowOrSlot(ctx, func() { harness.Create(ctx, o.Run.Management, harness.Occupant()) })
+	o.loseWindowOrSlot(ctx, func() { o.Run.OccupySlot(ctx) })
 	o.setRollout(ctx, "minHealthySeconds", shortHealthySeconds)
 	o.queued = !o.HasSlot(ctx)
 	o.noteWindowOrSlot()
@@ -99,7 +97,5 @@ func (o *operator) occupy(ctx context.Context, _ string) {
 func (o *operator) vacate(ctx context.Context, _ string) {
 	o.queued = false
 	o.noteWindowOrSlot()
-	o.retry(ctx, func(ctx context.Context) error {
-		return client.IgnoreNotFound(o.Run.Management.Delete(ctx, harness.Occupant()))
-	})
+	o.retry(ctx, o.Run.VacateSlot)
 }

@@ -33,7 +33,7 @@ func playWaitingUpgrade(ctx context.Context, r *harness.Run) {
 		c.AwaitWait(ctx, harness.SlotRule)
 		r.CheckNone("server", "has the previous release and setting "+when, changes.HostFaults(ctx, c.Cluster, old), "%s", old.Version)
 	}
-	harness.Create(ctx, r.Management, harness.Occupant())
+	r.OccupySlot(ctx)
 	c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{"minHealthySeconds": 10}})
 	c.Ask(ctx, upgrade)
 	checkQueued("in the queue")
@@ -54,7 +54,7 @@ func playWaitingUpgrade(ctx context.Context, r *harness.Run) {
 		harness.Patch(ctx, c.Workload, harness.SlowBudget(), harness.Fields{"spec": harness.Fields{"minAvailable": pods}})
 	}
 	budget(harness.CoverPods)
-	harness.Require(r.Management.Delete(ctx, harness.Occupant()))
+	harness.Require(r.VacateSlot(ctx))
 	c.AwaitWait(ctx, "drain_before_restart")
 	r.Note("closing the window, and then letting the drain end")
 	c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{"windows": harness.ClosedWindow()}})
