@@ -46,13 +46,13 @@ func TestScenarios(t *testing.T) {
 	results := filepath.Join(t.TempDir(), "results")
 	t.Cleanup(func() { printTable(t, results) })
 	var names []string
-	commands, programs := map[string][]string{}, map[string]map[string]string{}
+	commands, byName := map[string][]string{}, map[string]harness.Scenario{}
 	for _, s := range scenarios {
 		if selection == "" && slices.ContainsFunc(s.Images(), notInFlags) {
 			fmt.Println("left out:", s.Missing(&harness.UserRelease{}))
 			continue
 		}
-		names, programs[s.Name] = append(names, s.Name), s.Programs
+		names, byName[s.Name] = append(names, s.Name), s
 		commands[s.Name] = append([]string{"scenario", "run", "--results", results, s.Name}, strings.Fields(os.Getenv("SCENARIO_FLAGS"))...)
 	}
 	if selection == "" || selection == shortSelection {
@@ -73,14 +73,21 @@ func TestScenarios(t *testing.T) {
 		all.Go(func() {
 			defer func() { <-room }()
 			t.Run(name, func(t *testing.T) {
-				for program, debianPackage := range programs[name] {
-					need.Program(t, program, debianPackage)
-				}
+				needPrograms(t, byName[name])
 				run(t, filepath.Join(bin, "lab"), commands[name]...)
 			})
 		})
 	}
 	all.Wait()
+}
+
+func needPrograms(t *testing.T, s harness.Scenario) {
+	t.Helper()
+	for program, debianPackage := range s.Programs {
+		need.Program(t, program, debianPackage)
+	}
+	_, err := exec.LookPath("helm")
+	need.Capability(t, !s.Helm || err == nil, "helm (https://helm.sh/docs/intro/install)")
 }
 
 func notInFlags(image string) bool { return !strings.Contains(os.Getenv("SCENARIO_FLAGS"), image) }

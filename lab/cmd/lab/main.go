@@ -16,6 +16,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/drover-project/drover/lab/internal/host"
+	"github.com/drover-project/drover/lab/internal/labclient"
 	"github.com/drover-project/drover/lab/internal/machine/cri"
 	"github.com/drover-project/drover/lab/internal/machine/guest"
 	"github.com/drover-project/drover/lab/internal/machine/kubenode"
@@ -71,6 +72,8 @@ var applets = map[string]func([]string) int{
 	host.Applet:     host.Main,
 	cri.Applet:      cri.Main,
 	kubenode.Applet: kubenode.Main,
+
+	labclient.ListenApplet: labclient.ListenMain,
 }
 
 func init() {

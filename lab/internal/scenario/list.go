@@ -23,6 +23,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/site"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/snapshot"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/sshhosts"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/teams"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
@@ -39,7 +40,7 @@ func All() []harness.Scenario {
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout, move.Stopped,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		site.RebootThree, site.MinorRollsBack, site.RestoreLocal, site.RebootSingle, site.WorkerCertificates,
-		sshhosts.Guide,
+		sshhosts.Guide, teams.Two,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
 		endpoint.Moved, endpoint.WorkerStranded,
 		drift.EtcdFullOfThree, drift.EtcdFull, drift.NewAddressOfThree, drift.NewAddress, drift.Renamed,

@@ -72,6 +72,9 @@ func needs(s harness.Scenario) []string {
 	if len(s.Programs) > 0 {
 		out = append(out, "the Debian packages "+asCode(slices.Sorted(maps.Values(s.Programs))))
 	}
+	if s.Helm {
+		out = append(out, "Helm")
+	}
 	for _, image := range s.Images() {
 		out = append(out, "`--image "+image+"=BINARY`")
 	}

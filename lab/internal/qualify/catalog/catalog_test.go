@@ -57,6 +57,7 @@ func TestNoCheckBeginsWithoutItsFiles(t *testing.T) {
 		}
 	}
 	for _, s := range scenario.All() {
+		g.Expect(slices.Contains(play(nil, s.Name, s).Lacks, "BROUGHT/helm-4")).To(Equal(s.Helm), s.Name)
 		for _, image := range s.Images() {
 			g.Expect(play(nil, s.Name, s).Command).To(ContainSubstring("--image " + image + "="))
 		}

@@ -35,6 +35,9 @@ func play(b Brought, name string, s harness.Scenario) qualify.Check {
 	if s.Large {
 		c.Size, c.Estimate = large, 20*time.Minute
 	}
+	if s.Helm {
+		c = b.needs(c, helm4)
+	}
 	if s.Image == vip.KubeVIPImage {
 		c = withKubeVIP(b, c)
 	}

@@ -50,7 +50,9 @@ type Cluster struct {
 }
 
 // Key returns the namespace and name of the Cluster.
-func (s Spec) Key() client.ObjectKey { return client.ObjectKey{Namespace: Namespace, Name: s.Name} }
+func (s Spec) Key() client.ObjectKey {
+	return client.ObjectKey{Namespace: cmp.Or(s.Namespace, Namespace), Name: s.Name}
+}
 
 // Create creates the cluster, records events in the timeline, and returns when the cluster is complete.
 func (r *Run) Create(ctx context.Context, s Spec) *Cluster {
@@ -87,7 +89,7 @@ func (r *Run) CreateFrom(ctx context.Context, s Spec, objects []client.Object) *
 // connect reads the kubeconfig that the control plane provider publishes.
 func (c *Cluster) connect(ctx context.Context) error {
 	secret := &corev1.Secret{}
-	if err := c.Run.Management.Get(ctx, client.ObjectKey{Namespace: Namespace, Name: c.Spec.Name + "-kubeconfig"}, secret); err != nil {
+	if err := c.Run.Management.Get(ctx, client.ObjectKey{Namespace: c.Spec.Key().Namespace, Name: c.Spec.Name + "-kubeconfig"}, secret); err != nil {
 		return err
 	}
 	config, err := clientcmd.RESTConfigFromKubeConfig(secret.Data["value"])
@@ -104,7 +106,7 @@ func (c *Cluster) connect(ctx context.Context) error {
 // ListMachines returns the Machines of the cluster.
 func (c *Cluster) ListMachines(ctx context.Context, opts ...client.ListOption) ([]clusterv1.Machine, error) {
 	list := &clusterv1.MachineList{}
-	opts = append(opts, client.InNamespace(Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: c.Spec.Name})
+	opts = append(opts, client.InNamespace(c.Spec.Key().Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: c.Spec.Name})
 	if err := c.Run.Management.List(ctx, list, opts...); err != nil {
 		return nil, fmt.Errorf("list machines: %w", err)
 	}
@@ -245,7 +247,9 @@ func (c *Cluster) planeFaults(ctx context.Context, servers int) []string {
 
 // PlaneAt names the control plane object in a version of the API.
 func (c *Cluster) PlaneAt(version string) *unstructured.Unstructured {
-	return Object(ControlPlaneKind.GroupKind().WithVersion(version), cmp.Or(c.Spec.ControlPlane, c.Spec.Name), nil)
+	plane := Object(ControlPlaneKind.GroupKind().WithVersion(version), cmp.Or(c.Spec.ControlPlane, c.Spec.Name), nil)
+	plane.SetNamespace(c.Spec.Key().Namespace)
+	return plane
 }
 
 // Plane reads the control plane object in a version of the API.

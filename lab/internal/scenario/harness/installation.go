@@ -45,7 +45,7 @@ func (i *Installation) SetProviders(ctx context.Context, version string, command
 	release := repository.RKE2 + ":" + version
 	i.Clusterctl(ctx, append(command, "--bootstrap="+release, "--control-plane="+release,
 		"--wait-providers", fmt.Sprintf("--wait-provider-timeout=%d", Patience/2/time.Second))...)
-	i.Run.waitWebhooks(ctx)
+	i.Run.WaitWebhooks(ctx)
 }
 
 // Installation is a management cluster that clusterctl works on.

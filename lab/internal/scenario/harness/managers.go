@@ -52,13 +52,13 @@ func (r *Run) waitNewManager(ctx context.Context, namespace string, isNew func(*
 		ready := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Ready })
 		return ready && isNew(pod), pod.Name + " is not ready", nil
 	}))
-	r.waitWebhooks(ctx)
+	r.WaitWebhooks(ctx)
 	return pod
 }
 
-// waitWebhooks waits until the webhooks of Cluster API and of both providers answer, which can be later than their
+// WaitWebhooks waits until the webhooks of Cluster API and of both providers answer, which can be later than their
 // Deployments are available. A refusal is an answer, and a provider of other kinds is not asked.
-func (r *Run) waitWebhooks(ctx context.Context) {
+func (r *Run) WaitWebhooks(ctx context.Context) {
 	s := Spec{Name: "dry-run", Servers: 1, Version: VersionOld, MaxSurge: 1}
 	Require(r.WaitFor(ctx, "the webhooks of the providers", func(ctx context.Context) (bool, string, error) {
 		for _, o := range []client.Object{s.ClusterObject(), s.PlaneObject(), s.workerConfig()} {

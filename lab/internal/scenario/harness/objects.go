@@ -110,6 +110,14 @@ func Object(kind schema.GroupVersionKind, name string, spec Fields) *unstructure
 	return o
 }
 
+// InNamespace moves manifests to a namespace, and returns them.
+func InNamespace(namespace string, objects ...client.Object) []client.Object {
+	for _, o := range objects {
+		o.SetNamespace(namespace)
+	}
+	return objects
+}
+
 // Ref returns a reference to an object, in the form of Cluster API's v1beta2.
 func Ref(kind schema.GroupVersionKind, name string) Fields {
 	return Fields{"apiGroup": kind.Group, "kind": kind.Kind, "name": name}

@@ -129,6 +129,9 @@ func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario
 			return fmt.Errorf("install the package %s: %w", debianPackage, err)
 		}
 	}
+	if _, err := exec.LookPath("helm"); s.Helm && err != nil {
+		return fmt.Errorf("install Helm (https://helm.sh/docs/intro/install): %w", err)
+	}
 	r.begin("starting a lab in " + dir)
 	if s.Start != nil {
 		start = s.Start

@@ -28,6 +28,8 @@ type Scenario struct {
 	Large bool
 	// Programs are the programs of the computer that the scenario needs, with their packages in Debian.
 	Programs map[string]string
+	// Helm is true if the scenario needs helm, of which Debian has no package.
+	Helm bool
 	// Image is an image whose program the user must bring with --image, empty for none.
 	Image string
 	// InfrastructureImage is the image of an infrastructure provider, empty for none. The user must bring its program
@@ -81,6 +83,8 @@ type Lab interface {
 	Management() *rest.Config
 	// DialContext opens a connection to an address inside the lab.
 	DialContext(ctx context.Context, network, address string) (net.Conn, error)
+	// Listen returns a listener at a free port inside the lab, for a mock that runs in this process.
+	Listen(ctx context.Context) (net.Listener, error)
 	// Inside returns a command of the computer that runs in the network of the lab.
 	Inside(ctx context.Context, program string, args ...string) (*exec.Cmd, error)
 	// Exec runs a command inside a machine and returns its combined output and exit code.

@@ -49,6 +49,8 @@ type Spec struct {
 	Servers, Workers int
 	Version          string
 	MaxSurge         int
+	// Namespace is that of the cluster's objects, if not the usual one. Steps that name an object by Object do not know it.
+	Namespace string
 	// PodsOnWorkers makes CoverServers cover the workers too, with the same budget.
 	PodsOnWorkers bool
 	// DrainSeconds bounds the drain of a machine; 0 means no limit.
@@ -116,7 +118,7 @@ func (s Spec) Objects() []client.Object {
 	if s.Workers > 0 {
 		objects = append(objects, s.WorkerObjects()...)
 	}
-	return objects
+	return InNamespace(s.Key().Namespace, objects...)
 }
 
 // WorkerObjects returns the MachineDeployment and its two templates.
@@ -201,7 +203,7 @@ func (s Spec) PlaneObject() client.Object {
 		spec["files"] = s.Files
 	}
 	if len(s.Manifests) > 0 {
-		spec["manifestsConfigMapReference"] = Fields{"name": s.Name, "namespace": Namespace}
+		spec["manifestsConfigMapReference"] = Fields{"name": s.Name, "namespace": s.Key().Namespace}
 	}
 	plane := Object(ControlPlaneKind, s.Name, spec)
 	plane.SetAnnotations(s.Annotations)
@@ -228,7 +230,7 @@ func (s Spec) serverConfig() Fields {
 		config["secretsEncryption"] = Fields{"provider": s.Encryption}
 	}
 	if s.Datastore != "" {
-		config["externalDatastoreSecret"] = Fields{"name": s.Datastore, "namespace": Namespace}
+		config["externalDatastoreSecret"] = Fields{"name": s.Datastore, "namespace": s.Key().Namespace}
 	} else {
 		config["etcd"] = s.etcd()
 	}
@@ -246,8 +248,8 @@ func (s Spec) etcd() Fields {
 	if s.Backups != nil {
 		config := Fields{"s3": Fields{
 			"endpoint": s.Backups.Endpoint, "bucket": s.Backups.Bucket, "folder": s.Name,
-			"s3CredentialSecret": Fields{"name": BackupSecret, "namespace": Namespace},
-			"endpointCAsecret":   Fields{"name": BackupSecret, "namespace": Namespace},
+			"s3CredentialSecret": Fields{"name": BackupSecret, "namespace": s.Key().Namespace},
+			"endpointCAsecret":   Fields{"name": BackupSecret, "namespace": s.Key().Namespace},
 		}}
 		maps.Copy(config, s.BackupConfig)
 		settings["backupConfig"] = config

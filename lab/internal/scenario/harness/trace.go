@@ -15,20 +15,32 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
+const controlPlaneNamespace = "rke2-control-plane-system"
+
+// scratchOf returns the directory on the node that a manager's pod has as /scratch, with a final slash.
+func scratchOf(pod *corev1.Pod) string {
+	return "/var/lib/kubelet/pods/" + string(pod.UID) + "/volumes/kubernetes.io~empty-dir/scratch/"
+}
+
+// ManagerScratch returns the node of the installed control-plane manager, and its directory /scratch there.
+func (r *Run) ManagerScratch(ctx context.Context) (node, dir string) {
+	pod := r.waitNewManager(ctx, controlPlaneNamespace, func(*corev1.Pod) bool { return true })
+	return pod.Spec.NodeName, scratchOf(pod)
+}
+
 // TraceInstalledManager restarts the pod of the control-plane manager with a decision trace. save copies the trace to
 // the logs, where it is compared with the model at the end of the run.
 func (r *Run) TraceInstalledManager(ctx context.Context) (save func(context.Context)) {
 	const file = "drover-decisions.ndjson"
 	const flag = "--decision-trace=/scratch/" + file
 	manager := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rke2-control-plane-system", Name: "rke2-control-plane-controller-manager"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: controlPlaneNamespace, Name: "rke2-control-plane-controller-manager"},
 	}
 	patch := fmt.Appendf(nil, `[{"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": %q}]`, flag)
 	Require(r.Management.Patch(ctx, manager, client.RawPatch(types.JSONPatchType, patch)), "add", flag)
 	pod := r.waitNewManager(ctx, manager.Namespace, func(pod *corev1.Pod) bool { return slices.Contains(pod.Spec.Containers[0].Args, flag) })
 	return func(ctx context.Context) {
-		volume := "/var/lib/kubelet/pods/" + string(pod.UID) + "/volumes/kubernetes.io~empty-dir/scratch/"
-		trace := Must(r.Script(ctx, pod.Spec.NodeName, "cat "+volume+file))
+		trace := Must(r.Script(ctx, pod.Spec.NodeName, "cat "+scratchOf(pod)+file))
 		if trace == "" {
 			Require(errors.New("the decision trace is empty"))
 		}

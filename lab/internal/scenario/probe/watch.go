@@ -8,7 +8,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/utils/ptr"
@@ -60,6 +62,13 @@ func follow[T client.Object](ctx context.Context, c client.WithWatch, list clien
 			f.watch(ctx)
 		}
 	}, rewatchPause)
+}
+
+// FollowObjects calls tell with each version of each object of a kind in a namespace, until ctx ends.
+func FollowObjects(ctx context.Context, c client.WithWatch, kind schema.GroupVersionKind, namespace string, tell func(*unstructured.Unstructured)) {
+	list := &unstructured.UnstructuredList{}
+	list.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
+	follow(ctx, c, list, func(s seen[*unstructured.Unstructured]) { tell(s.now) }, client.InNamespace(namespace))
 }
 
 func (f *follower[T]) take(s seen[T]) {

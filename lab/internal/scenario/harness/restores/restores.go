@@ -19,14 +19,18 @@ import (
 // KeepBackups creates the Secret with which servers reach the S3 service, and returns the service for Spec.Backups.
 func KeepBackups(ctx context.Context, r *harness.Run) *management.S3 {
 	service := r.Lab.S3()
-	secret := &corev1.Secret{
+	harness.Create(ctx, r.Management, Credentials(service))
+	return &service
+}
+
+// Credentials returns the Secret for a cluster that has an S3 service in Spec.Backups.
+func Credentials(service management.S3) *corev1.Secret {
+	return &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: harness.Namespace, Name: harness.BackupSecret},
 		StringData: map[string]string{
 			"aws_access_key_id": service.AccessKey, "aws_secret_access_key": service.SecretKey, "ca.pem": string(service.CA),
 		},
 	}
-	harness.Create(ctx, r.Management, secret)
-	return &service
 }
 
 // waiter is Run.WaitFor, or a function like it.
