@@ -69,7 +69,7 @@ func (b *budget) change(a *account, bytes int64) error {
 	case more <= 0:
 	case b.byNamespace[a.namespace]+more > share:
 		return Refuse("Drover refuses a reply: the replies of the workload clusters in this namespace need more than %d MiB at the same time", share>>20)
-	case b.total+more > share*3/2:
+	case b.total+more > share+share/4:
 		return Refuse("Drover refuses a reply: the manager has no memory left for large replies of workload clusters")
 	}
 	a.used += bytes

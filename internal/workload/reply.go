@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"bytes"
 	"io"
 	"net/http"
 	"strings"
@@ -48,7 +47,7 @@ func (t limitedReplies) RoundTrip(request *http.Request) (*http.Response, error)
 	if err != nil {
 		return nil, err
 	}
-	response.Body = io.NopCloser(bytes.NewBuffer(body))
+	response.Body = io.NopCloser(&readOnce{body})
 	return response, nil
 }
 
@@ -120,6 +119,20 @@ func (c counted) Read(b []byte) (int, error) {
 	return n, err
 }
 
+// readOnce frees its data at the end, so that only the client's copy is in memory while the client decodes.
+type readOnce struct{ rest []byte }
+
+// Read implements io.Reader.
+func (r *readOnce) Read(b []byte) (int, error) {
+	n := copy(b, r.rest)
+	r.rest = r.rest[n:]
+	if len(r.rest) == 0 {
+		r.rest = nil
+		return n, io.EOF
+	}
+	return n, nil
+}
+
 type limitedWatch struct {
 	io.Reader
 	io.Closer
@@ -145,7 +158,7 @@ type countedDecoder struct {
 
 // Decode implements runtime.Decoder.
 func (d countedDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
-	if err := d.count(decodedSize(data, true)); err != nil {
+	if err := d.count(int64(len(data)) + decodedSize(data, true)); err != nil {
 		return nil, nil, err
 	}
 	return d.Decoder.Decode(data, defaults, into)

@@ -247,7 +247,7 @@ func TestOneNamespaceCannotUseUpTheBudget(t *testing.T) {
 	g.Expect(b.charge(first, allowance+share)).To(Succeed())
 	g.Expect(b.charge(second, allowance)).To(Succeed(), "a usual observation in the same namespace")
 	g.Expect(b.charge(second, 1)).To(MatchError(ContainSubstring("in this namespace need more than 64 MiB")))
-	g.Expect(b.charge(other, allowance+share/2)).To(Succeed())
+	g.Expect(b.charge(other, allowance+share/4)).To(Succeed())
 	g.Expect(b.charge(third, allowance)).To(Succeed(), "a usual observation when the budget is used up")
 	g.Expect(b.charge(third, 1)).To(MatchError(ContainSubstring("no memory left")))
 	for _, a := range []*account{first, second, other, third} {

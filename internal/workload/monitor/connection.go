@@ -126,7 +126,7 @@ type reconnecting struct {
 func (c reconnecting) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) (err error) {
 	workload.CloseIfHung(ctx, c.limit, func(ctx context.Context) bool {
 		err = c.Client.List(ctx, list, opts...)
-		return err != nil
+		return err != nil && workload.RefusalOf(err) == ""
 	})
 	return err
 }
