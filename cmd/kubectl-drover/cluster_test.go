@@ -143,11 +143,10 @@ func (w *fixture) withFewRights(t *testing.T) {
 	out, err := command(t, "explain", "c", "-n", clustertest.Namespace, "--kubeconfig", kubeconfig)
 	g.Expect(err).To(MatchError(errInProgress))
 	g.Expect(out).To(And(
-		ContainSubstring("limited view: etcd members are unreachable"),
+		ContainSubstring(`limited view: you lack a permission (secrets "c-kubeconfig" is forbidden)`),
 		ContainSubstring("Machine cp-d is joining and waits for its Node to register [rule join_one_server_at_a_time] (for "),
 		ContainSubstring("Forbidden   get secrets in namespace demo of the management cluster"),
-		ContainSubstring(`{apiGroups: [""], resources: ["secrets"], verbs: ["get"], resourceNames: ["c-ca", `),
-		ContainSubstring(`"c-kubeconfig"`),
+		ContainSubstring(`{apiGroups: [""], resources: ["secrets"], verbs: ["get"], resourceNames: ["c-etcd", "c-kubeconfig"]}`),
 		ContainSubstring(`{apiGroups: ["infrastructure.cluster.x-k8s.io"], resources: ["labmachines"], verbs: ["get"]`),
 		ContainSubstring(`{apiGroups: ["bootstrap.cluster.x-k8s.io"], resources: ["rke2configs"], verbs: ["get"]`),
 	))

@@ -25,7 +25,7 @@ func explainHelp() string {
 	return help(`Explain the state of a control plane on one screen: the current step, the waits and their blockers,
 what comes next, and what you can do. The command makes the same observation as the manager, uses
 the same planner, and never writes. If you may not read an object, the command lists the missing
-permission, and shows the waits that the manager has reported.
+permission, and shows what the manager has reported.
 
 The first line says what happens, and whether you are needed. "Nothing needs you yet" means that
 something is unusual, and may pass. With -o json, the command prints all facts, such as "runbook",
@@ -77,7 +77,7 @@ func explainCommand() *cobra.Command {
 func (e *explaining) once(ctx context.Context, s *inspect.Session, out io.Writer) error {
 	result, err := s.Explain(ctx)
 	if err != nil {
-		return lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.Denied.Denied())
+		return lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.Lacking())
 	}
 	if err := e.output.write(out, explanationWithPreviousKeys(result)); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (e *explaining) follow(ctx context.Context, s *inspect.Session, out io.Writ
 		case ctx.Err() != nil:
 			return last
 		case err != nil:
-			last = lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.Denied.Denied())
+			last = lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.Lacking())
 			if text := errorText(last); text != before {
 				before = text
 				_, _ = io.WriteString(out, text)

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
@@ -17,7 +16,8 @@ type listing struct{ clusterFlags }
 
 func membersHelp() string {
 	return help(`List the etcd members and the failure tolerance. The list comes from an etcd voter, through the API
-server of the workload cluster. The command needs the Secrets CLUSTER-kubeconfig and CLUSTER-etcd.`, exitCodes(map[int]string{
+server of the workload cluster. The command needs the Secrets CLUSTER-kubeconfig and CLUSTER-etcd.
+Without them, the command shows the members that the manager has reported, and ends with 4.`, exitCodes(map[int]string{
 		0:              "All members are healthy voters, or the cluster has an external datastore.",
 		exitFailure:    "The command has failed.",
 		exitInProgress: "A member is joining, or the cluster has not started yet.",
@@ -40,9 +40,9 @@ func (l *listing) run(ctx context.Context, s *inspect.Session, out io.Writer) er
 	defer cancel()
 	v, err := s.See(ctx, nil)
 	if err != nil {
-		return lacking(fmt.Errorf("failed to list members: %w", err), s.Denied.Denied())
+		return lacking(fmt.Errorf("failed to list members: %w", err), s.Lacking())
 	}
-	members := explain.MembersOf(v.Observation, s.Denied.Denied())
+	members := s.Members(v)
 	if err := l.output.write(out, members); err != nil {
 		return err
 	}

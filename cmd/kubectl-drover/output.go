@@ -157,6 +157,9 @@ func lacking(err error, denied []explain.Denied) error {
 	lines := make([]string, 0, len(denied))
 	for _, d := range denied {
 		lines = append(lines, fmt.Sprintf("missing permission: %s %s in %s; sufficient RBAC rule: %s", d.Verb, d.Resource, d.Where(), d.Rule()))
+		if d.Resource == "secrets" {
+			lines = append(lines, explain.SecretsWarning)
+		}
 	}
 	return errors.Join(err, errors.New(strings.Join(lines, "\n")))
 }

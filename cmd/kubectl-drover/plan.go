@@ -105,7 +105,7 @@ func planCommand() *cobra.Command {
 func (p *planning) run(ctx context.Context, s *inspect.Session, out io.Writer) error {
 	result, err := s.Plan(ctx, p.proposal)
 	if err != nil {
-		return lacking(fmt.Errorf("failed to plan: %w", err), s.Denied.Denied())
+		return lacking(fmt.Errorf("failed to plan: %w", err), s.Lacking())
 	}
 	if err := p.output.write(out, outlookWithPreviousKeys(result)); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -31,6 +32,9 @@ func lacksEtcdAccess(ctx context.Context, c client.Reader, cp *controlplanev1.RK
 	var content *secrets.ContentError
 	if errors.As(err, &content) {
 		return content.NotFound, nil
+	}
+	if apierrors.IsForbidden(err) {
+		return false, nil // kubectl drover may not read Secrets. The members are then unknown.
 	}
 	return false, err
 }

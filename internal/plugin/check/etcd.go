@@ -27,6 +27,8 @@ func (u *upgrade) membersUnknown() string {
 	switch etcd := u.Observation.Etcd; {
 	case u.Unreachable != "":
 		return u.Unreachable
+	case u.Forbidden != "":
+		return u.Forbidden
 	case !etcd.Members.Known:
 		return "etcd is unreachable: " + etcd.Members.Reason
 	case etcd.Path == model.Supervisor:

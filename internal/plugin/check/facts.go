@@ -17,7 +17,9 @@ type Facts struct {
 	Observation model.Observation
 	// Unreachable is why the Nodes of the workload cluster were not read, empty if they were read.
 	Unreachable string
-	Denied      []explain.Denied
+	// Forbidden is the missing permission for which the workload cluster or etcd was not read, empty for none.
+	Forbidden string
+	Denied    []explain.Denied
 
 	// Doubtful are the labels and annotations without the intended effect, and a missing order.
 	Doubtful []string

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
@@ -19,7 +20,7 @@ func (e *Explanation) next(in Input, d model.Decision) (string, []string) {
 	if len(d.Waits) > 0 && d.Action == nil {
 		rule = d.Waits[0].Rule
 	}
-	return plan.Of(rule).Next, e.optionsOf(rule, in)
+	return cmp.Or(plan.Of(rule).Next, "the manager reports its next step"), e.optionsOf(rule, in)
 }
 
 // optionsOf returns the options of a rule that agree with its wait.

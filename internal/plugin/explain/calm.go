@@ -42,7 +42,7 @@ func (e *Explanation) expect(s model.Observation) {
 		return
 	}
 	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
-	e.downOnPurpose = len(e.Denied) == 0 && !s.WorkloadObserved() && (isDeleted || !s.ControlPlane.Initialized)
+	e.downOnPurpose = !s.WorkloadObserved() && (isDeleted || !s.ControlPlane.Initialized)
 	for _, m := range s.Machines {
 		if !m.IsInTransit() && !IsStarting(s, m, e.Verdict) {
 			continue

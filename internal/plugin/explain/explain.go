@@ -44,6 +44,10 @@ type Input struct {
 	// Limited is the reason for which etcd or the workload cluster could not be
 	// read, empty if both were read. If set, the waits come from Reported.
 	Limited string
+	// Forbidden is true if Limited is a missing permission. The Observation then says nothing about health.
+	Forbidden bool
+	// Assumes is true if any request was refused, so that the Observation may have assumed values.
+	Assumes bool
 	// Reported is the status that the controller reported.
 	Reported Reported
 	// Paused are the fields and annotations that pause the control plane, with
@@ -80,6 +84,8 @@ type Reported struct {
 	QuorumLost bool
 	// AvailableUnknown is true when the controller can't observe whether the control plane works.
 	AvailableUnknown bool
+	// Etcd is nil if the status says nothing about etcd.
+	Etcd *ReportedEtcd
 }
 
 // Explanation is the description of a control plane.
@@ -194,11 +200,15 @@ type Wait struct {
 func Explain(in Input) Explanation {
 	s, d := in.Observation, in.Decision
 	hasOperation := s.Restore != nil || s.Rotation != nil || s.Cluster.Deleting
-	if hasOperation || len(changes(s)) > 0 {
+	hasNewSpec := in.Forbidden && in.Reported.Stale
+	if hasOperation || hasNewSpec || len(changes(s)) > 0 {
 		in.Reported.Settled = false // such a status is older than the operation or change
 	}
 	if in.managerKnowsMore() {
 		d = reportedDecision(in.Reported, d)
+	}
+	if in.Forbidden {
+		d = in.withoutOwnOutage(d)
 	}
 	in.BlockingObjects = slices.Concat(foreignHooks(s), failedChanges(s, d), in.BlockingObjects)
 	e := Explanation{
@@ -213,6 +223,9 @@ func Explain(in Input) Explanation {
 	}
 	if in.Limited != "" {
 		e.Health = in.Reported.Health
+	}
+	if in.Forbidden && in.Reported.Etcd != nil {
+		e.Quorum = in.Reported.Etcd.line()
 	}
 	for _, w := range d.Waits {
 		if w.Rule != plan.OneServerLeavesAtATime {
@@ -284,7 +297,8 @@ func (in Input) managerKnowsMore() bool {
 		return true
 	}
 	// The wait for a restart needs only the Machine, which is newer than the status.
-	isLimited := in.Limited != "" && d.Rule != plan.WaitForRestart
+	mayMissWait := in.Assumes && in.Reported.hasCurrentWaits()
+	isLimited := (in.Limited != "" || mayMissWait) && d.Rule != plan.WaitForRestart
 	if !s.ControlPlane.Initialized && !s.WorkloadObserved() && !in.Reported.Stale {
 		return true
 	}

@@ -93,7 +93,7 @@ func FirstThatFits(texts ...string) string {
 
 // headline says what happens, and whether an operator is needed. The Explanation is Quiet.
 func (e Explanation) headline() string {
-	cannotSee := e.Verdict == nil && e.cause() == model.CauseUnreachable && len(e.Denied) > 0
+	cannotSee := e.Verdict == nil && slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Rule == "" })
 	switch {
 	case e.State == Paused:
 		return "Needs you: the control plane is paused."

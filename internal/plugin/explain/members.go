@@ -23,6 +23,8 @@ type Members struct {
 	// Unknown is the reason for which there is no list.
 	Unknown string   `json:"unknown,omitzero"`
 	Denied  []Denied `json:"denied,omitzero"`
+	// Reported is the manager's report if a permission for the list is missing, otherwise nil.
+	Reported *ReportedEtcd `json:"reported,omitzero"`
 }
 
 // Row is one member.
@@ -169,6 +171,9 @@ func (m Members) Text() string {
 		}
 		table := columns(rows)
 		b.WriteString(strings.Join(table, "\n") + "\n\n")
+	}
+	if m.Reported != nil && len(m.Reported.Members) > 0 {
+		b.WriteString(strings.Join(m.Reported.table(), "\n") + "\n\n")
 	}
 	fmt.Fprintf(&b, "etcd of %s/%s: %s\n", m.Namespace, m.Cluster, Printable(m.Quorum))
 	WriteDenied(&b, m.Denied)

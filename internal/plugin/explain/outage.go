@@ -32,7 +32,7 @@ func (e *Explanation) leadWithOutage(in Input) {
 	case len(alarms) > 0:
 		e.block("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
 			"remove the cause and disarm the alarm ("+model.Manual+"operate/quorum-lost.md#etcd-has-an-alarm)")
-	case len(in.Denied) > 0 && !in.Reported.AvailableUnknown:
+	case (in.Forbidden || len(in.Denied) > 0) && !in.Reported.AvailableUnknown:
 		// Only a permission is missing.
 	case !s.WorkloadObserved():
 		e.Doing = "the workload cluster is unreachable"

@@ -25,7 +25,9 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 		problems = append(problems, row.label()+" "+row.Health)
 	}
 	own := verdict.Judge(verdict.Input{Observation: in.Observation, Decision: d, Unready: strings.Join(problems, "; ")})
-	if in.overtakes(d, own) {
+	if in.Forbidden {
+		v = in.storedVerdict(d)
+	} else if in.overtakes(d, own) {
 		v = own.Verdict
 		needsOperator = func(w model.Wait) bool { return slices.Contains(own.Rules, w.Rule) }
 	}

@@ -185,7 +185,11 @@ func (e Explanation) writeWaits(p *page) {
 			p.line("", "and %d more", len(e.Waits)-i)
 			break
 		}
-		p.line(headWaitsFor, "%s [rule %s]%s", e.brief(w.Message), w.Rule, since(w.Since, e.Now))
+		rule := ""
+		if w.Rule != "" {
+			rule = " [rule " + w.Rule + "]"
+		}
+		p.line(headWaitsFor, "%s%s%s", e.brief(w.Message), rule, since(w.Since, e.Now))
 		if i == 0 && w.Why != "" {
 			p.line(headBecause, "%s", w.Why)
 		}
@@ -242,10 +246,16 @@ func (e Explanation) blockedBy(stuck bool) string {
 	}
 }
 
+// SecretsWarning follows each RBAC rule for Secrets.
+const SecretsWarning = "grant this rule only to administrators of the workload cluster: the Secrets give full control"
+
 // WriteDenied writes the missing permissions.
 func WriteDenied(b *strings.Builder, denied []Denied) {
 	for _, d := range denied {
 		fmt.Fprintf(b, "%-*s%s %s in %s; sufficient RBAC rule:\n%-*s%s\n", indent, headForbidden, d.Verb, d.Resource, d.Where(), indent, "", d.Rule())
+		if d.Resource == "secrets" {
+			fmt.Fprintf(b, "%-*s%s\n", indent, "", SecretsWarning)
+		}
 	}
 }
 

@@ -93,6 +93,8 @@ func compareViews(g Gomega, p *reporttest.Plane, r report.Report, blockingObject
 		}
 	}
 
+	compareWithoutSecrets(g, p)
+
 	row := fleet.ClusterOf(p.Object) // the line of status, and the row of the page
 	g.Expect(row.NeedsOperator).To(Equal(needed), "status shows %s", row.State)
 	g.Expect(row.State == fleet.Ready).To(Equal(settled), "status shows %s", row.State)

@@ -45,10 +45,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	if f.external {
 		seen = withMembers(seen)
 	}
-	isDeleted := seen.ControlPlane.Deleting || seen.Cluster.Deleting
-	hasStarted := seen.ControlPlane.Initialized && len(seen.Machines) > 0
-	needsMembers := hasStarted && !isDeleted && seen.Restore == nil
-	if needsMembers && !seen.Etcd.Members.Known {
+	if NeedsHealth(&seen) && !seen.Etcd.Members.Known {
 		return nil, fmt.Errorf("%w: etcd's member list is unknown (%s)", ErrMembersUnknown, seen.Etcd.Members.Reason)
 	}
 	state, err := environment.ObservedStateOf(&seen, nil)
@@ -274,4 +271,11 @@ func (f *forecaster) complete(m *model.Machine) {
 	if m.Components != nil && f.first.ControlPlane.InPlace != model.InPlaceNever {
 		m.UnhealthyFor = max(m.UnhealthyFor, model.FailureAfter) // the fault lasts until the change begins
 	}
+}
+
+// NeedsHealth reports whether a Forecast depends on the Nodes and the etcd members of the present servers.
+func NeedsHealth(s *model.Observation) bool {
+	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
+	hasStarted := s.ControlPlane.Initialized && len(s.Machines) > 0
+	return hasStarted && !isDeleted && s.Restore == nil
 }

@@ -30,6 +30,10 @@ import (
 type Seen struct {
 	scope       *scope.Scope
 	Observation model.Observation
+	// Forbidden is the missing permission for which the workload cluster or etcd was not read, empty for none.
+	Forbidden string
+	// assumes is true if any request was refused, and assumesData if the next bootstrap data were not rendered therefore.
+	assumes, assumesData bool
 	// reported is the status that the manager reported.
 	reported explain.Reported
 	// hasNewSpec is true if the manager has not reported on the spec of the Observation.
@@ -48,6 +52,7 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 	if err != nil {
 		return nil, err
 	}
+	s.neededSecrets = neededSecrets(sc)
 	stored, hiddenRotation := sc.ControlPlane, s.hiddenRotation(sc)
 	if change != nil {
 		if err := change(sc); err != nil {
@@ -63,6 +68,9 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 	estimateDurations(sc, &observed)
 	out := &Seen{scope: sc, Observation: observed, reported: Reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
 	out.hasNewSpec = out.reported.Stale || differs(stored, sc.ControlPlane)
+	if out.Forbidden = s.forbidden(ctx, out); out.Forbidden != "" {
+		out.dropRefusals()
+	}
 	s.complete(out)
 	return out, nil
 }
@@ -141,9 +149,11 @@ func (s *Session) complete(v *Seen) {
 		}
 	}
 	denied := s.Denied.Denied()
+	v.assumes = len(denied) > 0
 	completeChart(v, refuses(denied, permission.Workload, ""))
 	if !cluster.BootstrapData.Known && refuses(denied, permission.Management, "") {
 		cluster.BootstrapData = model.Known(true, v.Observation.Now)
+		v.assumesData = refuses(denied, permission.Management, "secrets") || refuses(denied, permission.Management, "configmaps")
 	}
 	for i := range v.Observation.Machines {
 		m := &v.Observation.Machines[i]
@@ -175,6 +185,8 @@ func (v *Seen) limited() string {
 	s := v.Observation
 	restoreHasStarted := s.Restore != nil && s.Restore.Started
 	switch {
+	case v.Forbidden != "":
+		return v.Forbidden
 	case restoreHasStarted && len(s.Machines) == 0 && !s.WorkloadObserved():
 		// The manager waits longer for a previous server that still responds.
 		return "the workload cluster is unreachable: " + s.Etcd.Members.Reason
@@ -218,8 +230,17 @@ func (s *Session) Explain(ctx context.Context) (explain.Explanation, error) {
 	}
 	in.BlockingObjects, _ = finder.Find(ctx, v.scope, v.Observation) // unreadable objects are in Denied or Limited
 	in.Drains = finder.Drains(ctx, v.scope, v.Observation)
-	in.Denied = s.Denied.Denied()
+	in.Denied = s.Lacking()
 	return explain.Explain(in), nil
+}
+
+// Members returns the etcd members of an observation.
+func (s *Session) Members(v *Seen) explain.Members {
+	members := explain.MembersOf(v.Observation, s.Lacking())
+	if v.Forbidden != "" {
+		return members.WithReport(v.reported.Etcd)
+	}
+	return members
 }
 
 // input returns the part of the Input that needs no further request.
@@ -234,7 +255,7 @@ func (v *Seen) input() explain.Input {
 	}
 	return explain.Input{
 		Observation: v.Observation, Decision: plan.Decide(v.Observation), Limited: v.limited(), Paused: paused(v.scope),
-		Reported: v.reported, Quota: restore.Quota(v.scope.ControlPlane), Summary: summary,
+		Forbidden: v.Forbidden != "", Assumes: v.assumes, Reported: v.reported, Quota: restore.Quota(v.scope.ControlPlane), Summary: summary,
 	}
 }
 

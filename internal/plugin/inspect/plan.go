@@ -58,10 +58,13 @@ func (s *Session) foresee(ctx context.Context, v *Seen, result Outlook) (Outlook
 	if v.hiddenRotation != "" {
 		return result, errors.New(v.hiddenRotation)
 	}
+	if v.Forbidden != "" && forecast.NeedsHealth(&v.Observation) {
+		return result, fmt.Errorf("%w: %s; kubectl drover explain shows what the manager reports", forecast.ErrMembersUnknown, v.Forbidden)
+	}
 	assumeSnapshot(v.scope, &v.Observation)
 	result.rotation = v.Observation.Rotation
 	result.Paused = paused(v.scope)
-	result.Denied = s.Denied.Denied()
+	result.Denied = s.Lacking()
 	result.assume(v)
 	result.assumeConfirmation(v.scope, v.Observation.Restore)
 	result.held = result.warnAboutProblem(v)
@@ -211,6 +214,9 @@ func (o *Outlook) assume(v *Seen) {
 	s := v.Observation
 	if o.showsServers && slices.ContainsFunc(v.scope.Names(), v.uncompared) {
 		o.Warnings = append(o.Warnings, "The plan may lack differences and replacements, because you may not read an RKE2Config or an infrastructure machine")
+	}
+	if v.assumesData && slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
+		o.Warnings = append(o.Warnings, "The plan assumes that the bootstrap data of new servers can be rendered, which the manager verifies before it deletes a server")
 	}
 	for _, m := range s.Etcd.Members.Value {
 		machine, _ := s.MachineByName(m.Machine)

@@ -19,7 +19,7 @@ import (
 // Reported returns what the manager has reported in the status of a control
 // plane.
 func Reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
-	var out explain.Reported
+	out := explain.Reported{Etcd: reportedEtcd(cp.Status.Etcd)}
 	for _, w := range cp.Status.Waits {
 		if len(w.Blockers) == 0 {
 			out.Failures = append(out.Failures, w.Message)
@@ -48,6 +48,17 @@ func Reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
 		if c := conditions.Get(cp, kind); c != nil && c.Status != metav1.ConditionTrue {
 			out.Health = append(out.Health, kind+" is "+string(c.Status)+": "+strings.Join(strings.Fields(c.Reason+" "+c.Message), " "))
 		}
+	}
+	return out
+}
+
+func reportedEtcd(status *controlplanev1.EtcdStatus) *explain.ReportedEtcd {
+	if status == nil {
+		return nil
+	}
+	out := &explain.ReportedEtcd{FailureTolerance: status.FailureTolerance}
+	for _, m := range status.Members {
+		out.Members = append(out.Members, explain.ReportedMember{Name: m.Name, Machine: m.Machine, Role: string(m.Role), Problem: m.Problem})
 	}
 	return out
 }

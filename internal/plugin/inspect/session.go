@@ -48,6 +48,8 @@ type Session struct {
 	Key       client.ObjectKey
 	// dryRuns is the only access with which the session may send a write, and only as a dry run.
 	dryRuns *rest.Config
+	// neededSecrets are the Secrets that a full view of the last observation needs.
+	neededSecrets []string
 }
 
 // NewSession returns a Session for a Cluster. Nothing is read yet.
@@ -66,7 +68,7 @@ func NewSession(config *rest.Config, key client.ObjectKey) (*Session, error) {
 	s := &Session{Client: c, Denied: denied, Key: key, dryRuns: dryRuns}
 	s.Connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
-		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, AfterStart: true, SlotState: reportedSlot, Waves: reportedWaves,
+		Client: c, Live: withoutPools{c}, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, AfterStart: true, SlotState: reportedSlot, Waves: reportedWaves,
 		// The flags of the manager are not known here.
 		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: crossnamespace.All()},
 	})

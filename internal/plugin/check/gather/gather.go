@@ -55,7 +55,7 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 	defer s.Connector.Members.Forget(string(r.scope.Cluster.UID))
 	ctx, cancel := context.WithTimeout(ctx, inspect.LookTimeout(ctx))
 	defer cancel()
-	r.cluster, r.unreachable = r.open(ctx)
+	r.cluster, r.unreachable = r.open(ctx, seen)
 	if r.unreachable != nil {
 		f.Unreachable = r.unreachable.Error()
 	}
@@ -85,6 +85,9 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 	}
 	wg.Wait()
 	f.Denied = s.Denied.Denied()
+	if f.Forbidden = seen.Forbidden; f.Forbidden != "" {
+		f.Denied = s.Lacking() // Further Secrets would not help yet.
+	}
 	return f, nil
 }
 
@@ -116,12 +119,14 @@ func (r *reader) withVersion(release string) *controlplanev1.RKE2ControlPlane {
 }
 
 // open connects to the workload cluster. If the observation has failed to, no further request waits for its timeout.
-func (r *reader) open(ctx context.Context) (*connect.Session, error) {
+func (r *reader) open(ctx context.Context, seen *inspect.Seen) (*connect.Session, error) {
 	i := slices.IndexFunc(r.observation.Machines, func(m model.Machine) bool { return m.NodeName != "" })
 	if i < 0 {
 		return nil, errors.New("no server has a Node yet")
 	}
-	if node := r.observation.Machines[i].Node; !node.Known {
+	if node := r.observation.Machines[i].Node; !node.Known && seen.Forbidden != "" {
+		return nil, errors.New(seen.Forbidden)
+	} else if !node.Known {
 		return nil, errors.New("the workload cluster is unreachable: " + node.Reason)
 	}
 	return r.Connector.Open(ctx, r.scope)
@@ -142,7 +147,7 @@ func (r *reader) plan(ctx context.Context, seen *inspect.Seen) (model.Fact[check
 		p.Waits = append(p.Waits, *outlook.Confirmation)
 	}
 	switch {
-	case len(outlook.Denied) > 0:
+	case len(r.Denied.Denied()) > 0:
 		p.Doubt = "the plan may lack a wait, because a permission is missing"
 	case outlook.Settled && outlook.HoldsOperation() && outlook.Confirmation == nil:
 		p.Doubt = "the manager holds an operation for a cause that the plugin can't see: run kubectl drover explain"
