@@ -207,6 +207,7 @@ func managerOptions(scheme *runtime.Scheme, server webhook.Server, o Options) ct
 		PprofBindAddress:              o.ProfilerAddress,
 		Metrics:                       o.Metrics,
 		WebhookServer:                 server,
+		NewCache:                      newCache,
 		NewClient:                     newClient,
 		// Infrastructure machines and their templates are unstructured objects.
 		Client: client.Options{Cache: &client.CacheOptions{Unstructured: true, DisableFor: []client.Object{&corev1.ConfigMap{}}}},

@@ -2,7 +2,10 @@ package scope
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -11,6 +14,9 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/controllers/external"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
 // External is the result of reading an object of an infrastructure provider.
@@ -107,8 +113,7 @@ func LookUp(ctx context.Context, objects, definitions client.Reader, ref cluster
 	return referenceReader{objects: objects, definitions: definitions}.get(ctx, ref, namespace)
 }
 
-// lookUpTimeout is the timeout of one read. A cache without the permission to watch
-// the kind never responds.
+// lookUpTimeout is the timeout of one read.
 const lookUpTimeout = 10 * time.Second
 
 func (r referenceReader) get(ctx context.Context, ref clusterv1.ContractVersionedObjectReference, namespace string) External {
@@ -136,7 +141,33 @@ func (r referenceReader) Get(ctx context.Context, key client.ObjectKey, obj clie
 	if _, ok := obj.(*metav1.PartialObjectMetadata); ok {
 		return r.definitions.Get(ctx, key, obj, opts...)
 	}
-	return r.objects.Get(ctx, key, obj, opts...)
+	// For a cluster-scoped kind, a client ignores the namespace. Not even the existence of such an object is shown.
+	if c, ok := r.definitions.(client.Client); ok {
+		if namespaced, err := c.IsObjectNamespaced(obj); err == nil && !namespaced {
+			return errClusterScoped
+		}
+	}
+	err := r.objects.Get(ctx, key, obj, opts...)
+	if err == nil && obj.GetNamespace() != key.Namespace {
+		return errClusterScoped
+	}
+	return err
+}
+
+var errClusterScoped = errors.New("the kind is cluster-scoped, which is not allowed: reference an object in the namespace")
+
+// lookUpInfrastructure is LookUp for a reference that must name an object of an infrastructure provider, whose kind ends
+// with a suffix. Drover writes to such objects with its own permissions.
+func lookUpInfrastructure(ctx context.Context, objects, definitions client.Reader, ref clusterv1.ContractVersionedObjectReference, namespace, suffix string) External {
+	others := []string{clusterv1.GroupVersion.Group, bootstrapv1.GroupVersion.Group, controlplanev1.GroupVersion.Group}
+	switch {
+	case slices.Contains(others, ref.APIGroup):
+		return External{Ref: ref, Err: fmt.Errorf("the API group %s is not allowed, because it belongs to no infrastructure provider", ref.APIGroup)}
+	case ref.IsDefined() && !strings.HasSuffix(ref.Kind, suffix):
+		return External{Ref: ref, Err: fmt.Errorf("the kind %s is not allowed, because its name does not end with %s", ref.Kind, suffix)}
+	default:
+		return LookUp(ctx, objects, definitions, ref, namespace)
+	}
 }
 
 // List implements client.Reader.

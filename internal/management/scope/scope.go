@@ -103,10 +103,10 @@ func Load(ctx context.Context, c, cached client.Reader, cp *controlplanev1.RKE2C
 			hosts.live = postponingReader{Reader: c, scope: s}
 		}
 		if m.Spec.InfrastructureRef.IsDefined() {
-			s.Infrastructure[name] = LookUp(ctx, hosts, cached, m.Spec.InfrastructureRef, m.Namespace)
+			s.Infrastructure[name] = lookUpInfrastructure(ctx, hosts, cached, m.Spec.InfrastructureRef, m.Namespace, "")
 		}
 	}
-	s.Template = LookUp(ctx, existing, cached, cp.Spec.MachineTemplate.Spec.InfrastructureRef, cp.Namespace)
+	s.Template = lookUpInfrastructure(ctx, existing, cached, cp.Spec.MachineTemplate.Spec.InfrastructureRef, cp.Namespace, clusterv1.TemplateSuffix)
 	if s.EtcdInaccessible, err = lacksEtcdAccess(ctx, c, cp, s.ClusterKey()); err != nil {
 		return nil, err
 	}
