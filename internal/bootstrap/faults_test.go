@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -67,6 +68,12 @@ func TestFaultsOfTheInput(t *testing.T) {
 				c.Spec.AgentConfig.AdditionalUserData.Config = "no document"
 			},
 			want: "agentConfig.additionalUserData.config: is neither Butane YAML nor Ignition JSON",
+		},
+		"aliases": {
+			config: func(c *bootstrapv1.RKE2Config) {
+				c.Spec.AgentConfig.AdditionalUserData.Config = "a: &a " + strings.Repeat("x", 10_000) + "\nb: [" + strings.Repeat("*a,", 1000) + "]"
+			},
+			want: "agentConfig.additionalUserData: the YAML has more than",
 		},
 		"missing content": {
 			config: func(c *bootstrapv1.RKE2Config) {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/yamlsize"
 	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
@@ -49,6 +50,9 @@ func Change(from, to Input) (hostchange.Change, error) {
 		}
 		change.Files = append(change.Files, f)
 	}
+	if want.in.checkRestored(); len(want.in.found.problems) > 0 {
+		return hostchange.Change{}, Problems(want.in.found.problems)
+	}
 	return change, nil
 }
 
@@ -60,9 +64,15 @@ type hostState struct {
 	node     release.Node
 	// files has no fixed files.
 	files map[string]file
+	// yaml limits the files whose keys are compared.
+	yaml yamlsize.Budget
 }
 
 func renderBoth(from, to Input) (was, want *hostState, err error) {
+	// The files of both are compared before they are rendered.
+	if why := cmp.Or(Oversize(from), Oversize(to)); why != "" {
+		return nil, nil, Problems{{Text: why + ": " + tooLargeRemedy}}
+	}
 	previous := to
 	previous.Version = from.Version
 	previous.Config = *from.Config.DeepCopy()
@@ -77,6 +87,9 @@ func renderBoth(from, to Input) (was, want *hostState, err error) {
 
 func renderHost(in *Input) (*hostState, error) {
 	in.found = &findings{}
+	if in.refusesSize() {
+		return nil, Problems(in.found.problems)
+	}
 	in.readAddresses()
 	if in.Config.AgentConfig.Format != bootstrapv1.Ignition {
 		in = (&instanceData{}).takeFrom(in)

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 // The user's commands run only at the first boot. A file or value that they edit would lose the edit in place.
@@ -16,20 +18,23 @@ import (
 func firstBootTexts(s *hostState) map[string]string {
 	config, extra := &s.in.Config, &s.in.Config.AgentConfig.AdditionalUserData
 	var userData []string
+	var budget yamlsize.Budget
 	for key, text := range extra.Data {
-		userData = append(userData, programsIn(key, parsed(text), false)...)
+		userData = append(userData, programsIn(key, parsed(&budget, text), false)...)
 	}
-	userData = append(userData, programsIn("", parsed(extra.Config), false)...)
+	userData = append(userData, programsIn("", parsed(&budget, extra.Config), false)...)
 	slices.Sort(userData)
 	texts := map[string]string{
 		"preRKE2Commands": strings.Join(config.PreRKE2Commands, "\n"), "postRKE2Commands": strings.Join(config.PostRKE2Commands, "\n"),
 		"agentConfig.additionalUserData": strings.Join(userData, "\n"),
 	}
+	var scripts strings.Builder
 	for _, target := range sortedKeys(s.files) {
 		if f := s.files[target]; strings.HasPrefix(f.text(), "#!") || slices.Contains([]string{".sh", ".service"}, path.Ext(target)) {
-			texts["files"] += "\n" + f.text()
+			scripts.WriteString("\n" + f.text())
 		}
 	}
+	texts["files"] = scripts.String()
 	for field, text := range texts {
 		texts[field] = commentLine.ReplaceAllString(text, "")
 	}
@@ -37,8 +42,8 @@ func firstBootTexts(s *hostState) map[string]string {
 }
 
 // parsed returns the value of user data, nil if the data are invalid.
-func parsed(text string) (value any) {
-	if yaml.Unmarshal([]byte(text), &value) != nil {
+func parsed(budget *yamlsize.Budget, text string) (value any) {
+	if budget.Take(text) != nil || yaml.Unmarshal([]byte(text), &value) != nil {
 		return nil
 	}
 	return value

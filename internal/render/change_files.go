@@ -172,7 +172,7 @@ func changedKeysOfFile(was, want *hostState, target, reader string) (keys [2]map
 				return keys, "a referenced file may set any key of " + reader
 			}
 		}
-		if yaml.Unmarshal([]byte(f.text()), &keys[i]) != nil {
+		if s.yaml.Take(f.text()) != nil || yaml.Unmarshal([]byte(f.text()), &keys[i]) != nil {
 			return keys, "the keys of the file can't be read"
 		}
 	}

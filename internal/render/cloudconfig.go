@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 const (
@@ -67,6 +69,7 @@ func cloudConfig(in *Input) ([]byte, error) {
 		}
 	}
 	data := []byte(expressions.complete(body.String()))
+	in.checkRestored()
 	if in.isCompressed() {
 		return compress(data)
 	}
@@ -136,6 +139,15 @@ var providedKeys = map[string]string{
 func additionalUserData(in *Input) map[string]any {
 	extra := &in.Config.AgentConfig.AdditionalUserData
 	document := map[string]any{}
+	var budget yamlsize.Budget
+	err := budget.Take(unixText(extra.Config))
+	for _, text := range extra.Data {
+		err = cmp.Or(err, budget.Take(string(textFile([]byte(text)))))
+	}
+	if err != nil {
+		in.refuse("agentConfig.additionalUserData", "%v", err)
+		return document
+	}
 	if err := yaml.Unmarshal([]byte(unixText(extra.Config)), &document); err != nil {
 		in.refuse(userConfigField, "is not a YAML map: use a complete cloud-config document")
 	}

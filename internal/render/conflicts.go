@@ -47,6 +47,7 @@ func conflictsOf(in Input) []conflict.Finding { return conflict.Find(nodeOf(in))
 
 // nodeOf returns what the rules for conflicts read.
 func nodeOf(in Input) conflict.Node {
+	in = in.withinLimits()
 	marked := in.withMarks()
 	if in.ClusterUnknown {
 		// A file can add to the values of the Cluster, or replace them.

@@ -9,13 +9,15 @@ import (
 	"go.yaml.in/yaml/v2"
 
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 // readDropIn adds the next file of config.yaml.d to a configuration.
-func readDropIn(config *effective.Config, f *file) {
+func readDropIn(config *effective.Config, f *file, budget *yamlsize.Budget) {
 	// RKE2 reads with the same parser, which keeps the order of the keys and allows a key twice.
 	var keys yaml.MapSlice
-	isRead := !f.isUnknown() && yaml.Unmarshal([]byte(f.text()), &keys) == nil
+	isKnown := !f.isUnknown() && budget.Take(f.text()) == nil
+	isRead := isKnown && yaml.Unmarshal([]byte(f.text()), &keys) == nil
 	var entries []effective.Entry
 	for _, k := range keys {
 		name := fmt.Sprint(k.Key)
@@ -23,7 +25,7 @@ func readDropIn(config *effective.Config, f *file) {
 		entries = append(entries, effective.Entry{Key: name, Value: k.Value})
 	}
 	if !isRead {
-		config.Skip(effective.Unread{Field: f.field, File: f.path, Invalid: !f.isUnknown() && !isMarked(f.text())})
+		config.Skip(effective.Unread{Field: f.field, File: f.path, Invalid: isKnown && !isMarked(f.text())})
 		return
 	}
 	config.Read(f.source(), entries...)

@@ -13,6 +13,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/input/yamlsize"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -39,6 +40,7 @@ func OfServers(spec *controlplanev1.RKE2ControlPlaneSpec) effective.Config {
 
 // withMarks returns the input as the renderer reads it, without findings.
 func (in Input) withMarks() *Input {
+	in = in.withinLimits()
 	in.found = &findings{}
 	in.readAddresses()
 	if in.Config.AgentConfig.Format == bootstrapv1.Ignition {
@@ -67,9 +69,10 @@ func effectiveOf(marked *Input) effective.Config {
 	}
 	files := userFiles(&in)
 	slices.SortFunc(files, func(a, b file) int { return cmp.Compare(a.path, b.path) })
+	var budget yamlsize.Budget
 	for _, f := range files {
 		if isDropIn(f.path) {
-			readDropIn(&config, &f)
+			readDropIn(&config, &f, &budget)
 		}
 	}
 	if in.isKnownWorker() {
@@ -197,6 +200,7 @@ func kubeletFiles(in *Input, config effective.Config, files []file) []effective.
 	named, _ := config.Argument("kubelet-arg", "config")
 	directory, _ := config.Argument("kubelet-arg", "config-dir")
 	byName := map[string]effective.KubeletFile{}
+	var budget yamlsize.Budget
 	for _, f := range files {
 		own, isOwn := strings.CutPrefix(f.path, in.dataPath("agent", "etc", "kubelet.conf.d")+"/")
 		copied, isCopied := strings.CutPrefix(f.path, path.Clean(directory.Text)+"/")
@@ -214,7 +218,7 @@ func kubeletFiles(in *Input, config effective.Config, files []file) []effective.
 			continue
 		}
 		read := effective.KubeletFile{File: f.source()}
-		if yaml.Unmarshal([]byte(f.text()), &read.Keys) != nil {
+		if budget.Take(f.text()) != nil || yaml.Unmarshal([]byte(f.text()), &read.Keys) != nil {
 			read.Keys = nil
 		}
 		byName[name] = read

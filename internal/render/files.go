@@ -187,6 +187,7 @@ func caFiles(in *Input) []file {
 // last file applies, as on the machine.
 func userFiles(in *Input) []file {
 	var files []file
+	written := map[string]bool{}
 	for i := range in.Config.Files {
 		spec := &in.Config.Files[i]
 		if spec.Path == "" {
@@ -203,7 +204,10 @@ func userFiles(in *Input) []file {
 			path: path.Clean("/" + spec.Path), owner: strings.TrimSpace(spec.Owner), mode: octal(spec.Permissions), encoding: spec.Encoding,
 			content: content, field: fmt.Sprintf("files[%d]", i), referenced: isReferenced(spec),
 		}
-		files = slices.DeleteFunc(files, func(other file) bool { return other.path == f.path })
+		if written[f.path] {
+			files = slices.DeleteFunc(files, func(other file) bool { return other.path == f.path })
+		}
+		written[f.path] = true
 		files = append(files, f)
 	}
 	return files
@@ -231,17 +235,25 @@ func (f *file) check(in *Input) {
 // decoded returns the content without base64 encoding. decoded also validates the encoding, because a machine stops
 // writing files if the content of one file can't be decoded.
 func (f *file) decoded() ([]byte, error) {
-	content := f.content
-	if f.encoding == bootstrapv1.Base64 || f.encoding == bootstrapv1.GzipBase64 {
-		var err error
-		if content, err = base64.StdEncoding.DecodeString(strings.Join(strings.Fields(unixText(string(content))), "")); err != nil {
-			return nil, fmt.Errorf("the content is not base64, as specified by encoding: %s", f.encoding)
-		}
+	content, err := f.withoutBase64()
+	if err != nil {
+		return nil, err
 	}
 	if f.encoding == bootstrapv1.Gzip || f.encoding == bootstrapv1.GzipBase64 {
 		if err := checkGzip(content); err != nil {
 			return nil, fmt.Errorf("the content is not gzip, as specified by encoding: %s", f.encoding)
 		}
+	}
+	return content, nil
+}
+
+func (f *file) withoutBase64() ([]byte, error) {
+	if f.encoding != bootstrapv1.Base64 && f.encoding != bootstrapv1.GzipBase64 {
+		return f.content, nil
+	}
+	content, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(unixText(string(f.content))), ""))
+	if err != nil {
+		return nil, fmt.Errorf("the content is not base64, as specified by encoding: %s", f.encoding)
 	}
 	return content, nil
 }

@@ -16,9 +16,6 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
-// maxUnpacked is the maximum number of bytes that are decompressed to validate a compressed file.
-const maxUnpacked = 64 << 20
-
 // ignition returns the file as an item of storage.files. The file replaces an existing file of the image. The defaults
 // are owner root and mode 0644.
 func (f *file) ignition() (types.File, error) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"path"
 	"slices"
+	"strings"
 
 	butane "github.com/coreos/butane/config"
 	"github.com/coreos/butane/config/common"
@@ -11,7 +12,10 @@ import (
 	ignition "github.com/coreos/ignition/v2/config/v3_6"
 	"github.com/coreos/ignition/v2/config/v3_6/types"
 	"github.com/coreos/vcontext/report"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
+
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 const userConfigField = "agentConfig.additionalUserData.config"
@@ -24,6 +28,10 @@ func userIgnition(in *Input) (*types.Config, string) {
 		in.warn("agentConfig.additionalUserData.data", "has no effect with format: ignition, because the keys belong to a cloud-config: use config")
 	}
 	text := unixText(extra.Config)
+	if err := new(yamlsize.Budget).Take(text); err != nil {
+		in.refuse(userConfigField, "%v", err)
+		return nil, oldestRelease
+	}
 	var document map[string]any
 	if err := yaml.Unmarshal([]byte(text), &document); err != nil {
 		// The text may contain secrets, and the error may quote the text.
@@ -50,7 +58,25 @@ func userIgnition(in *Input) (*types.Config, string) {
 			in.warn(userConfigField, "%s", entry)
 		}
 	}
+	warnAboutPlainHTTP(in, &config)
 	return &config, releaseOf(data)
+}
+
+// warnAboutPlainHTTP warns once if Ignition downloads anything that anyone on the network path can replace.
+func warnAboutPlainHTTP(in *Input, config *types.Config) {
+	resources := slices.Concat(config.Ignition.Config.Merge, config.Ignition.Security.TLS.CertificateAuthorities)
+	for i := range config.Storage.Files {
+		resources = append(append(resources, config.Storage.Files[i].Contents), config.Storage.Files[i].Append...)
+	}
+	for i := range config.Storage.Luks {
+		resources = append(resources, config.Storage.Luks[i].KeyFile)
+	}
+	if slices.ContainsFunc(resources, func(r types.Resource) bool {
+		return r.Verification.Hash == nil && strings.HasPrefix(strings.ToLower(ptr.Deref(r.Source, "")), "http://")
+	}) {
+		in.warn(userConfigField, "a source uses http:// without a checksum, so an attacker on the network can replace what hosts download: "+
+			"use https://, or set verification.hash")
+	}
 }
 
 // releaseOf returns the version of a config in JSON, at least oldestRelease.

@@ -26,6 +26,9 @@ func Bootstrap(in Input) (Output, error) {
 
 func bootstrap(in *Input) (Output, error) {
 	in.found = &findings{}
+	if in.refusesSize() {
+		return Output{}, Problems(in.found.problems)
+	}
 	in.readAddresses()
 	warnWithoutEffect(in)
 	warnAboutConflicts(in)

@@ -145,9 +145,9 @@ func usersS3Keys(in *Input) map[string][]string {
 // text returns the first MiB of a compressed file, or all of another file, as on the machine. check reports wrong
 // encodings.
 func (f *file) text() string {
-	content, _ := f.decoded()
+	content, _ := f.withoutBase64()
 	if packed, err := gzip.NewReader(bytes.NewReader(content)); err == nil {
-		content, _ = io.ReadAll(io.LimitReader(packed, 1<<20))
+		content, _ = io.ReadAll(io.LimitReader(packed, maxHead))
 	}
 	return string(content)
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 // ProvidedKey returns the fields to use instead of a key of the cloud-config that only Drover writes. The result is
@@ -28,7 +30,11 @@ func SameUserData(a, b string) bool {
 // result is empty for a text that is not YAML.
 func userDataValue(text string) string {
 	expressions := &instanceData{}
-	value, err := yaml.YAMLToJSON(textFile([]byte(expressions.takeFromText(text))))
+	marked := textFile([]byte(expressions.takeFromText(text)))
+	if !yamlsize.Fits(string(marked)) {
+		return ""
+	}
+	value, err := yaml.YAMLToJSON(marked)
 	if err != nil {
 		return ""
 	}

@@ -1,6 +1,7 @@
 package bootstrapdata
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path"
@@ -32,6 +33,9 @@ func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlp
 	}
 	if t.IsServer() {
 		addHosts(t, &was, &want, to.Endpoint)
+	}
+	if why := cmp.Or(render.Oversize(was), render.Oversize(want)); why != "" { // before their files are compared
+		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s", why)
 	}
 	resolver := resolver{reader: r.Reader, namespace: t.Machine.Namespace, crossNamespace: r.CrossNamespaceReferences}
 	if err := resolver.forgetLostFiles(ctx, &was, &want); err != nil {

@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -25,6 +23,9 @@ type resolver struct {
 	// namespace is the default namespace of references.
 	namespace      string
 	crossNamespace crossnamespace.Allowed
+	// known are the objects that were read, and used is the size of all values that were read or returned.
+	known map[source]answer
+	used  int
 }
 
 // contents reads all objects that the settings reference and the machine needs.
@@ -48,10 +49,10 @@ func (v *resolver) contents(ctx context.Context, in *render.Input, controlPlane 
 		if err != nil {
 			return out, err
 		}
+		out.Manifests = map[string][]byte{}
 		for name, manifest := range data {
-			data[name] = text.Plain(manifest)
+			out.Manifests[name] = text.Plain(manifest)
 		}
-		out.Manifests = data
 	}
 	return out, nil
 }
@@ -228,59 +229,4 @@ func (v *resolver) registries(ctx context.Context, in *render.Input, out *render
 		out.Registries[name] = registry
 	}
 	return nil
-}
-
-func (v *resolver) secret(ctx context.Context, field, namespace, name string, keys ...string) (map[string][]byte, error) {
-	secret := &corev1.Secret{}
-	if err := v.get(ctx, field, "Secret", namespace, name, keys, secret); err != nil {
-		return nil, err
-	}
-	return secret.Data, nil
-}
-
-func (v *resolver) configMap(ctx context.Context, field, namespace, name string, keys ...string) (map[string][]byte, error) {
-	configMap := &corev1.ConfigMap{}
-	if err := v.get(ctx, field, "ConfigMap", namespace, name, keys, configMap); err != nil {
-		return nil, err
-	}
-	data := map[string][]byte{}
-	for key, content := range configMap.Data {
-		data[key] = []byte(content)
-	}
-	for key, content := range configMap.BinaryData {
-		data[key] = content
-	}
-	return data, nil
-}
-
-func (v *resolver) get(ctx context.Context, field, kind, namespace, name string, keys []string, obj client.Object) error {
-	// Admission has the same rule, but stored objects may be older than the rule or than the flag.
-	namespace, allowed := v.crossNamespace.Resolve(v.namespace, namespace)
-	key := client.ObjectKey{Namespace: namespace, Name: name}
-	if !allowed {
-		return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
-			"%s: %s %s%s is in another namespace, which is not allowed: copy the object to namespace %s and reference the copy, "+
-				"or %s", field, kind, key, list(keys), v.namespace, v.crossNamespace.Remedy(namespace))
-	}
-	err := v.reader.Get(ctx, key, obj)
-	if apierrors.IsNotFound(err) {
-		return WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s: %s %s does not exist", field, kind, key).
-			LookAgain()
-	}
-	if err != nil {
-		return fmt.Errorf("%s: get %s %s: %w", field, kind, key, err)
-	}
-	return nil
-}
-
-// list returns the required keys of an object for messages, empty if all keys are required.
-func list(keys []string) string {
-	switch len(keys) {
-	case 0:
-		return ""
-	case 1:
-		return fmt.Sprintf(" (key %s)", keys[0])
-	default:
-		return fmt.Sprintf(" (keys %s)", strings.Join(keys, ", "))
-	}
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v2"
+
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 const (
@@ -98,6 +100,9 @@ func (c *checker) readRegistries() (Registries, bool) {
 func (c *checker) parseRegistries(f File) (Registries, bool) {
 	read := Registries{Field: f.Field + ".content"}
 	r := c.reading(registriesKey)
+	if !yamlsize.Fits(f.Text) {
+		return Registries{}, false
+	}
 	if yaml.Unmarshal([]byte(f.Text), &read) != nil {
 		r.refuse(read.Field, "RKE2 does not start, because it can't read %s: use YAML with the maps mirrors and configs, and a list in endpoint", f.Path)
 		return Registries{}, false

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 // Config contains the settings that etcd receives.
@@ -97,7 +99,7 @@ func written(value string) kind {
 	if _, err := strconv.Atoi(value); err == nil {
 		return number
 	}
-	if yaml.Unmarshal([]byte(value), &[]string{}) == nil {
+	if yamlsize.Fits(value) && yaml.Unmarshal([]byte(value), &[]string{}) == nil {
 		return list
 	}
 	if strings.EqualFold(value, "true") || strings.EqualFold(value, "false") {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 var choices = map[string][]string{
@@ -70,7 +72,7 @@ func (c Config) timing() string {
 
 func (c Config) ciphers(value string) string {
 	var names []string
-	if yaml.Unmarshal([]byte(value), &names) != nil || len(names) == 0 {
+	if !yamlsize.Fits(value) || yaml.Unmarshal([]byte(value), &names) != nil || len(names) == 0 {
 		return ""
 	}
 	if c.values["tls-min-version"] == "TLS1.3" {

@@ -16,6 +16,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/render"
 )
 
 // Adopted reports whether another provider created the first server of the
@@ -81,13 +82,14 @@ func NormalizedConfig(spec bootstrapv1.RKE2ConfigSpec) []byte {
 // with each request.
 func normalizedUserData(data map[string]string) map[string]string {
 	out := map[string]string{}
+	fit := render.UserDataFit(data)
 	for key, text := range data {
 		if key == "write_files" || key == "runcmd" || key == "ntp" {
 			continue
 		}
 		out[key] = strings.TrimSpace(text)
 		var value any
-		if err := yaml.Unmarshal([]byte(text), &value); err == nil {
+		if fit && yaml.Unmarshal([]byte(text), &value) == nil {
 			out[key] = string(mustJSON(value))
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/input/script"
+	"github.com/drover-project/drover/internal/input/yamlsize"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
@@ -86,7 +87,8 @@ func userDataSetsHostname(text string, format bootstrapv1.Format) bool {
 		}
 	}
 	// Without quotes, an expression is not YAML. The renderer reports invalid documents.
-	if yaml.Unmarshal([]byte(expression.ReplaceAllLiteralString(text, "$name")), &document) != nil {
+	text = expression.ReplaceAllLiteralString(text, "$name")
+	if !yamlsize.Fits(text) || yaml.Unmarshal([]byte(text), &document) != nil {
 		return false
 	}
 	if format != bootstrapv1.Ignition {

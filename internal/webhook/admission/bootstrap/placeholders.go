@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/drover-project/drover/internal/input/yamlsize"
 )
 
 // placeholder matches values that have to be replaced, such as TO_BE_REPLACED,
@@ -54,13 +56,19 @@ func filledIn(value any) any {
 
 func isPlaceholder(key string, value any) bool {
 	text, ok := value.(string)
+	if sha256Sum.MatchString(text) { // in capitals, a checksum looks like a placeholder
+		return false
+	}
 	if !ok || placeholder.MatchString(text) {
 		return ok
+	}
+	if key != "config" || !yamlsize.Fits(text) {
+		return false
 	}
 	// Additional user data must be a map. Comments and a single line of something else
 	// are placeholders.
 	var document map[string]any
 	err := yaml.Unmarshal([]byte(text), &document)
 	isCommentOrOneLine := err == nil || !strings.Contains(strings.TrimSpace(text), "\n")
-	return key == "config" && document == nil && isCommentOrOneLine
+	return document == nil && isCommentOrOneLine
 }

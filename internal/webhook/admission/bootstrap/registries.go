@@ -68,6 +68,7 @@ func mirrorEndpoint(l *finding.List, path *field.Path, endpoint string) {
 		l.Warn(path, "has no effect, because the endpoint is invalid: use a host, or a URL such as https://mirror.example.com:5000")
 		return
 	}
+	unverified(l, path, endpoint, "use https://, with tls.tlsConfigSecret in configs for a private CA")
 	if _, secret := u.User.Password(); secret {
 		l.Warn(path, "contains a password, which everyone who can read this object can read: store the password in a Secret and reference the Secret in configs, authSecret")
 	}

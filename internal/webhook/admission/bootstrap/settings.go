@@ -17,6 +17,10 @@ import (
 // path is the path of the settings in the object. The input contains the known properties of the machine.
 func Settings(path *field.Path, machine render.Input, policy reference.Policy) finding.List {
 	var l finding.List
+	if why := render.Oversize(machine); why != "" {
+		l.Refuse(field.Invalid(path, field.OmitValueType{}, why))
+		return l
+	}
 	machine.ClusterUnknown = true
 	spec := &machine.Config
 	files(&l, path.Child("files"), spec.Files, policy)
@@ -24,6 +28,7 @@ func Settings(path *field.Path, machine render.Input, policy reference.Policy) f
 	agent := path.Child("agentConfig")
 	policy.Object(&l, agent.Child("imageCredentialProviderConfigMap"), reference.ConfigMap, spec.AgentConfig.ImageCredentialProviderConfigMap)
 	policy.Object(&l, agent.Child("resolvConf"), reference.ConfigMap, spec.AgentConfig.ResolvConf)
+	downloads(&l, agent.Child("install"), &spec.AgentConfig)
 	if spec.AgentConfig.Proxy != nil {
 		proxy(&l, agent.Child("proxy"), spec.AgentConfig.Proxy)
 	}

@@ -150,7 +150,7 @@ func TestRegistries(t *testing.T) {
 		want     want
 	}{
 		"all forms": {registry: bootstrapv1.Registry{
-			Mirrors: map[string]bootstrapv1.Mirror{"*": {}, "docker.io": {Endpoint: []string{"https://mirror.example.com:5000", "http://10.0.0.1/v2", "https://[fd00::1]:5000", "mirror.example.com", "mirror.example.com:5000"}}},
+			Mirrors: map[string]bootstrapv1.Mirror{"*": {}, "docker.io": {Endpoint: []string{"https://mirror.example.com:5000", "https://10.0.0.1/v2", "https://[fd00::1]:5000", "mirror.example.com", "mirror.example.com:5000"}}},
 			Configs: map[string]bootstrapv1.RegistryConfig{
 				"*": login, "registry.example.com": login, "registry_1:5000": login, "10.0.0.1:5000": login, "[fd00::1]:443": login, "Registry.Example": login,
 				"insecure.example": {TLS: bootstrapv1.TLSConfig{InsecureSkipVerify: true}},

@@ -106,6 +106,9 @@ func userDataPath(spec *field.Path) *field.Path {
 // has a warning for each kept value with another meaning. path is the path of the spec.
 func KeepUserData(path *field.Path, stored, spec *bootstrapv1.RKE2ConfigSpec) (found finding.List) {
 	data := spec.AgentConfig.AdditionalUserData.Data
+	if !render.UserDataFit(data) {
+		return found // Validation refuses the values.
+	}
 	for _, key := range sorted(data) {
 		text := data[key]
 		was, known := stored.AgentConfig.AdditionalUserData.Data[key]
@@ -130,6 +133,9 @@ func FormatUserData(stored, spec *bootstrapv1.RKE2ConfigSpec, adopted bool) (fou
 		found = KeepUserData(path, stored, spec)
 	}
 	data := spec.AgentConfig.AdditionalUserData.Data
+	if !render.UserDataFit(data) {
+		return found
+	}
 	for _, key := range sorted(data) {
 		if was, known := stored.AgentConfig.AdditionalUserData.Data[key]; known && was == data[key] {
 			continue
@@ -150,6 +156,9 @@ func FormatUserData(stored, spec *bootstrapv1.RKE2ConfigSpec, adopted bool) (fou
 func sameTemplate(stored, object *bootstrapv1.RKE2ConfigTemplate) bool {
 	was, wasData := splitUserData(stored.Spec)
 	is, isData := splitUserData(object.Spec)
+	if !render.UserDataFit(wasData) || !render.UserDataFit(isData) {
+		return false
+	}
 	return apiequality.Semantic.DeepEqual(was, is) && maps.EqualFunc(wasData, isData, func(was, text string) bool {
 		return render.SameUserData(was, text) || madeByCAPRKE2(was, text) || madeByCAPRKE2(text, was)
 	})

@@ -22,6 +22,9 @@ import (
 // can't start. These rules are not part of the renderer, because stored objects must keep their bootstrap data.
 // template means that patches of a ClusterClass can replace placeholders.
 func Values(path *field.Path, machine *render.Input, template bool) finding.List {
+	if why := render.Oversize(*machine); why != "" {
+		return finding.List{Errors: field.ErrorList{field.Invalid(path, field.OmitValueType{}, why)}}
+	}
 	return values(path, machine, template).found
 }
 
@@ -58,7 +61,9 @@ type valueContext struct {
 	// expressions reports whether cloud-init replaces expressions.
 	expressions bool
 	scripts     script.All
-	etcd        etcdarg.Config
+	// searched is how much of the scripts was searched for the edits of faulty values.
+	searched int
+	etcd     etcdarg.Config
 }
 
 // value is one field, or one item of a field.
@@ -177,8 +182,17 @@ func (v value) isReplaced(part string) bool {
 			return true
 		}
 	}
+	for _, text := range m.scripts {
+		m.searched += len(text)
+	}
+	if m.searched > maxSearched {
+		m.scripts = nil
+	}
 	return m.scripts.Replace(part)
 }
+
+// maxSearched limits the work for many faults beside long scripts. The scripts excuse no further fault.
+const maxSearched = 16 << 20
 
 func sorted[V any](m map[string]V) []string {
 	return slices.Sorted(maps.Keys(m))

@@ -183,7 +183,7 @@ var values = []struct {
 	}},
 	{path: "rollout.inPlace.extraPaths", accepted: []string{`[/etc/site/, /opt/*/a]`}, refused: []string{`[""]`, `[etc]`, `[/]`, `["/a["]`}},
 	{path: "rollout.order", accepted: []string{`0`, `-5`, `unlimited`}, refused: []string{`first`, `"5"`, `Unlimited`}},
-	{path: "agentConfig.install", with: "agentConfig: {airGapped: true}", accepted: []string{`{artifactURL: "http://a"}`}, refused: []string{`{artifactURL: "http://a b"}`}},
+	{path: "agentConfig.install", with: "agentConfig: {airGapped: true}", accepted: []string{`{artifactURL: "https://a"}`}, refused: []string{`{artifactURL: "http://a b"}`}},
 	{path: "serverConfig.bindAddress", accepted: []string{"0.0.0.0", `"::"`, `"[::1]"`}, warning: []string{`"[fd00::1]"`}, refused: []string{"eth0", "10.0.0.1:6443", `"[10.0.0.1]"`}},
 	{path: "serverConfig.advertiseAddress", with: "replicas: 1", accepted: []string{"10.0.0.1", `"{{ ds.meta_data.local_ipv4 }}"`}, warning: []string{"127.0.0.1"}, refused: []string{"a.example", `"10.0.0.1,fd00::1"`, "10.0.0.256"}},
 	{path: "serverConfig.tlsSan", accepted: []string{`["a.example,b", "*.example", "[fd00::1]", "fd00::1", A_b]`}, warning: []string{`["https://a.example"]`, `["a:6443"]`, `[10.0.0.256]`}, refused: []string{`[ä.example]`}},
