@@ -78,7 +78,8 @@ func (s *inputSize) add(v reflect.Value, texts *[]string) {
 		}
 	case reflect.Slice:
 		if v.Type().Elem().Kind() == reflect.Uint8 {
-			if s.bytes += v.Len(); s.bytes <= MaxInput {
+			s.bytes += v.Len()
+			if s.bytes <= MaxInput {
 				*texts = append(*texts, string(v.Bytes()))
 			}
 			return
@@ -94,7 +95,8 @@ func (s *inputSize) add(v reflect.Value, texts *[]string) {
 			s.add(entries.Value(), texts)
 		}
 	case reflect.String:
-		if s.bytes += v.Len(); v.Len() > 0 {
+		s.bytes += v.Len()
+		if v.Len() > 0 {
 			*texts = append(*texts, v.String())
 		}
 	default:
@@ -120,7 +122,8 @@ func unpacksBeyond(in *Input, each, total int64) bool {
 		content, _ := f.withoutBase64()
 		if packed, err := gzip.NewReader(bytes.NewReader(content)); err == nil {
 			n, _ := io.CopyN(io.Discard, packed, min(each, total+1)) // check reports damaged content
-			if total -= n; total < 0 {
+			total -= n
+			if total < 0 {
 				return true
 			}
 		}

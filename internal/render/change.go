@@ -50,7 +50,8 @@ func Change(from, to Input) (hostchange.Change, error) {
 		}
 		change.Files = append(change.Files, f)
 	}
-	if want.in.checkRestored(); len(want.in.found.problems) > 0 {
+	want.in.checkRestored()
+	if len(want.in.found.problems) > 0 {
 		return hostchange.Change{}, Problems(want.in.found.problems)
 	}
 	return change, nil

@@ -22,7 +22,8 @@ func (d *instanceData) expression(mark string) string {
 	if err != nil || i >= len(d.expressions) {
 		return ""
 	}
-	if d.restored += len(d.expressions[i]); d.restored > maxRestored {
+	d.restored += len(d.expressions[i])
+	if d.restored > maxRestored {
 		return ""
 	}
 	return d.expressions[i]

@@ -42,7 +42,8 @@ func (b *Budget) Take(text string) error {
 	if yaml.Unmarshal([]byte(text), &document) != nil && yamlv2.Unmarshal([]byte(text), &undecoded{}) == nil {
 		return ErrTooLarge // Only the parser that can't measure accepts the text.
 	}
-	if b.add(&document, 0); b.isSpent() {
+	b.add(&document, 0)
+	if b.isSpent() {
 		return ErrTooLarge
 	}
 	return nil

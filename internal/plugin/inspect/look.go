@@ -68,7 +68,8 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 	estimateDurations(sc, &observed)
 	out := &Seen{scope: sc, Observation: observed, reported: Reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
 	out.hasNewSpec = out.reported.Stale || differs(stored, sc.ControlPlane)
-	if out.Forbidden = s.forbidden(ctx, out); out.Forbidden != "" {
+	out.Forbidden = s.forbidden(ctx, out)
+	if out.Forbidden != "" {
 		out.dropRefusals()
 	}
 	s.complete(out)

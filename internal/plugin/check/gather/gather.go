@@ -85,7 +85,8 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 	}
 	wg.Wait()
 	f.Denied = s.Denied.Denied()
-	if f.Forbidden = seen.Forbidden; f.Forbidden != "" {
+	f.Forbidden = seen.Forbidden
+	if f.Forbidden != "" {
 		f.Denied = s.Lacking() // Further Secrets would not help yet.
 	}
 	return f, nil
