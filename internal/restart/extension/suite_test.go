@@ -104,24 +104,20 @@ func grantReleasedRole(ctx context.Context, user string) error {
 
 // follower starts the product's manager for one namespace and the watch filter "mine", and returns its address. The
 // manager never becomes the leader.
-func (w *world) follower(changes ...func(*manager.Options)) string {
+func (w *world) follower() string {
 	w.create(&coordinationv1.Lease{
 		ObjectMeta: w.meta("rke2-controlplane-manager-leader-election-capi"),
 		Spec:       coordinationv1.LeaseSpec{HolderIdentity: ptr.To("other"), LeaseDurationSeconds: ptr.To[int32](36000)},
 	})
 	port := int(loopback.Address().Port())
-	options := manager.Options{
+	mgr, err := manager.New(context.WithoutCancel(w.Context()), server.Config, manager.Options{
 		ControlPlane: true, RuntimeExtension: true, Namespace: w.namespace, WatchFilter: "mine", SyncPeriod: time.Hour,
 		Webhooks: manager.Webhooks{Port: port, CertDir: server.Webhooks.LocalServingCertDir}, ScratchDir: w.TempDir(),
 		Metrics: metricsserver.Options{BindAddress: "0"},
 		LeaderElection: manager.LeaderElection{
 			Enabled: true, Namespace: w.namespace, LeaseDuration: time.Hour, RenewDeadline: time.Minute, RetryPeriod: 10 * time.Second,
 		},
-	}
-	for _, change := range changes {
-		change(&options)
-	}
-	mgr, err := manager.New(context.WithoutCancel(w.Context()), server.Config, options)
+	})
 	w.must(err)
 	server.Go(mgr.Start)
 	return address(port)

@@ -1,15 +1,18 @@
-package extension_test
+package extension
 
 import (
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +21,21 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/drover-project/drover/internal/manager"
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/need"
 )
+
+const (
+	hooks    = "/hooks.runtime.cluster.x-k8s.io/v1alpha1/"
+	patience = 3 * time.Minute
+)
+
+type world struct {
+	*WithT
+	server *apiserver.Server
+}
+
+func (w *world) must(err error) { w.Expect(err).NotTo(HaveOccurred()) }
 
 // issue returns a certificate with the chain of its issuer. Without an issuer, the certificate signs itself. Without a
 // usage, it is a CA.
@@ -41,11 +58,14 @@ func (w *world) issue(issuer *tls.Certificate, validity time.Duration, usage ...
 
 // statusFor sends an empty request to the manager, as a caller with the certificate, and returns the status.
 func (w *world) statusFor(certificate *tls.Certificate, path string) (status int) {
-	transport := caller.Transport.(*http.Transport).Clone()
+	webhooks, roots := w.server.Webhooks, x509.NewCertPool()
+	roots.AppendCertsFromPEM(webhooks.LocalServingCAData)
+	address := "https://" + net.JoinHostPort(webhooks.LocalServingHost, strconv.Itoa(webhooks.LocalServingPort))
+	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}
 	defer transport.CloseIdleConnections()
 	transport.TLSClientConfig.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return certificate, nil }
 	w.Eventually(func() error {
-		r, err := (&http.Client{Timeout: patience, Transport: transport}).Post(w.manager+path, "application/json", strings.NewReader("{}"))
+		r, err := (&http.Client{Timeout: patience, Transport: transport}).Post(address+path, "application/json", strings.NewReader("{}"))
 		if err != nil {
 			return err
 		}
@@ -56,14 +76,21 @@ func (w *world) statusFor(certificate *tls.Certificate, path string) (status int
 }
 
 func TestClientCAGuardsOnlyTheHooks(t *testing.T) {
-	w := newWorld(t, "Prefer")
+	need.Time(t)
+	w := &world{NewWithT(t), apiserver.Start(t, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}})}
 	file := filepath.Join(t.TempDir(), "ca.crt")
 	trust := func(ca *tls.Certificate) {
 		w.must(os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Leaf.Raw}), 0o600))
 	}
 	ca, otherCA := w.issue(nil, time.Hour), w.issue(nil, time.Hour)
 	trust(ca)
-	w.manager = w.follower(func(o *manager.Options) { o.Webhooks.ExtensionClientCA = file })
+	options := manager.Options{
+		ControlPlane: true, RuntimeExtension: true, SyncPeriod: time.Hour, ScratchDir: t.TempDir(), Metrics: metricsserver.Options{BindAddress: "0"},
+		Webhooks: manager.Webhooks{Port: w.server.Webhooks.LocalServingPort, CertDir: w.server.Webhooks.LocalServingCertDir, ExtensionClientCA: file},
+	}
+	mgr, err := manager.New(context.WithoutCancel(t.Context()), w.server.Config, options)
+	w.must(err)
+	w.server.Go(mgr.Start)
 
 	clusterAPI, other := w.issue(ca, time.Hour, x509.ExtKeyUsageClientAuth), w.issue(otherCA, time.Hour, x509.ExtKeyUsageClientAuth)
 	for name, c := range map[string]struct {
@@ -89,9 +116,6 @@ func TestClientCAGuardsOnlyTheHooks(t *testing.T) {
 	w.Expect(w.statusFor(clusterAPI, hooks+"discovery")).To(Equal(http.StatusUnauthorized))
 	w.must(os.WriteFile(file, nil, 0o600))
 	w.Expect(w.statusFor(other, hooks+"discovery")).To(Equal(http.StatusInternalServerError))
-	_, err := manager.New(t.Context(), server.Config, manager.Options{
-		ControlPlane: true, RuntimeExtension: true, ScratchDir: t.TempDir(), Metrics: metricsserver.Options{BindAddress: "0"},
-		Webhooks: manager.Webhooks{Port: 1, ExtensionClientCA: file},
-	})
+	_, err = manager.New(t.Context(), w.server.Config, options)
 	w.Expect(err).To(MatchError(ContainSubstring("failed to read --runtime-extension-client-ca-file")))
 }
