@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/streaming/pkg/httpstream/wsstream"
 )
 
 // longestError is the part of an error's body that is read. The text becomes part of conditions and events.
@@ -27,13 +28,16 @@ type limitedReplies struct {
 
 // RoundTrip implements http.RoundTripper.
 func (t limitedReplies) RoundTrip(request *http.Request) (*http.Response, error) {
-	response, err := t.next.RoundTrip(request)
-	if err != nil || response.StatusCode == http.StatusSwitchingProtocols {
-		return response, err
+	if len(request.Header[wsstream.WebSocketProtocolHeader]) > 0 {
+		return t.next.RoundTrip(request) // the reader of the socket has its own limits
 	}
+	response, err := t.next.RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	// client-go would decode other formats, although it has not asked for them. After a switch, no deadline ends a read.
 	format := strings.ToLower(response.Header.Get("Content-Type"))
-	if strings.Contains(format, "yaml") || strings.Contains(format, "cbor") {
-		// client-go would decode them, although it has not asked for them.
+	if strings.Contains(format, "yaml") || strings.Contains(format, "cbor") || response.StatusCode == http.StatusSwitchingProtocols {
 		_ = response.Body.Close()
 		return nil, Refusal("Drover refuses a reply of the workload cluster that is neither JSON nor Protocol Buffers")
 	}

@@ -114,6 +114,11 @@ func TestRepliesThatNeedTooMuchMemoryAreRefused(t *testing.T) {
 			}
 			fixed(runtime.ContentTypeProtobuf, enveloped("NodeList", bytes.Repeat(empty, many)))(w, r)
 		},
+		"another protocol": func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Connection", "Upgrade")
+			w.Header().Set("Upgrade", "other")
+			w.WriteHeader(http.StatusSwitchingProtocols)
+		},
 		"YAML, which has aliases": fixed(runtime.ContentTypeYAML, []byte(`{kind: NodeList, apiVersion: v1}`)),
 	} {
 		t.Run(name, func(t *testing.T) {

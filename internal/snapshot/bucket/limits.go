@@ -57,6 +57,11 @@ func (l limited) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if reply.StatusCode == http.StatusSwitchingProtocols {
+		// The body is now the connection, on which no deadline ends a read.
+		_ = reply.Body.Close()
+		reply.Body = http.NoBody
+	}
 	b, ok := request.Context().Value(budgetKey{}).(*budget)
 	if !ok {
 		b = &budget{}

@@ -97,3 +97,19 @@ func TestCanceledUploadLeavesNoParts(t *testing.T) {
 	g.Expect(aborted.Load()).To(BeTrue())
 	g.Expect(s.Keys()).To(BeEmpty())
 }
+
+func TestSwitchOfProtocolsEndsTheRequest(t *testing.T) {
+	_, settings := buckettest.Start(t)
+	silent := plain(t, settings, func(w http.ResponseWriter, _ *http.Request) {
+		conn, _, err := http.NewResponseController(w).Hijack()
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer func() { _ = conn.Close() }()
+		_, _ = io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: other\r\n\r\n")
+		_, _ = io.Copy(io.Discard, conn)
+	})
+	_, err := silent.List(t.Context(), "")
+	NewWithT(t).Expect(err).To(HaveOccurred())
+}

@@ -169,6 +169,9 @@ func exchange(conn net.Conn, request *http.Request) ([]byte, error) {
 		return nil, noAnswer(request.Context())
 	}
 	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode == http.StatusSwitchingProtocols {
+		return nil, &StatusError{Code: response.StatusCode} // no deadline would end a read of the body
+	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxBytes))
 	switch {
 	case response.StatusCode != http.StatusOK:
