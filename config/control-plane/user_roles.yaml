@@ -20,16 +20,14 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
-  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2snapshots]
+  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2restores, rke2rotations, rke2snapshots]
   verbs: [create, patch, update, delete, deletecollection]
 ---
+# For users who lack the role above.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: restore
-  labels:
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
-    rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources: [rke2restores, rke2rotations]
