@@ -23,9 +23,6 @@ const closeTimeout = 100 * time.Millisecond
 // conn implements net.Conn for a forwarded port.
 type conn struct {
 	*websocket.Conn
-	// frame is the maximum size of data in one message. The kubelet does not
-	// support messages that consist of several frames.
-	frame int
 	// message is the rest of the current message.
 	message io.Reader
 	// begun are the channels on which the kubelet has sent the port. The port is the
@@ -100,7 +97,7 @@ func problemOf(text string) error {
 // Write implements net.Conn.
 func (c *conn) Write(b []byte) (n int, err error) {
 	for n < len(b) {
-		part := b[n:min(n+c.frame, len(b))]
+		part := b[n:min(n+frameSize, len(b))]
 		message, err := c.NextWriter(websocket.BinaryMessage)
 		if err == nil {
 			_, err = message.Write([]byte{dataChannel})

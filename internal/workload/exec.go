@@ -56,15 +56,16 @@ func (a *Answer) String() string { return a.text.String() }
 func (c *Cluster) Stream(ctx context.Context, namespace, pod, container string, command []string, input io.Reader, output io.Writer) error {
 	query := url.Values{"container": {container}, "command": command, "stdin": {strconv.FormatBool(input != nil)}, "stdout": {"true"}}
 	// Kubernetes before 1.30 has only v4, which can't end the input. The handshake of SPDY would ignore the deadline.
-	socket, frame, err := c.openSocket(ctx, namespace, pod, "exec", query, remotecommand.StreamProtocolV5Name, remotecommand.StreamProtocolV4Name)
+	socket, err := c.openSocket(ctx, namespace, pod, "exec", query, remotecommand.StreamProtocolV5Name, remotecommand.StreamProtocolV4Name)
 	if err != nil {
 		return err
 	}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
+	context.AfterFunc(running, func() { _ = socket.Close() })
 	go keepOpen(running, socket)
 	if input != nil {
-		go sendInput(socket, frame, input)
+		go sendInput(socket, input)
 	}
 	err = receiveOutput(socket, output)
 	if err != nil && ctx.Err() != nil {
@@ -73,25 +74,24 @@ func (c *Cluster) Stream(ctx context.Context, namespace, pod, container string, 
 	return err
 }
 
-// keepOpen sends pings, and closes the connection at the end of the context.
+// keepOpen sends pings until the end of the context.
 func keepOpen(ctx context.Context, socket *websocket.Conn) {
 	pings := time.NewTicker(pingInterval)
 	defer pings.Stop()
 	for {
 		select {
 		case <-pings.C:
-			_ = socket.WriteControl(websocket.PingMessage, nil, time.Now().Add(pingInterval)) // the reader notices a failure
+			_ = socket.WriteControl(websocket.PingMessage, nil, time.Now().Add(longestSilence)) // the reader notices a failure
 		case <-ctx.Done():
-			_ = socket.Close()
 			return
 		}
 	}
 }
 
 // sendInput ends at the first failure, which the output shows.
-func sendInput(socket *websocket.Conn, frame int, input io.Reader) {
+func sendInput(socket *websocket.Conn, input io.Reader) {
 	// The standard input has the number of the data channel.
-	_, _ = io.Copy(&conn{Conn: socket, frame: frame}, input)
+	_, _ = io.Copy(&conn{Conn: socket}, input)
 	if socket.Subprotocol() == remotecommand.StreamProtocolV5Name {
 		_ = socket.WriteMessage(websocket.BinaryMessage, []byte{remotecommand.StreamClose, remotecommand.StreamStdIn})
 	}

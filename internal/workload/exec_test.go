@@ -61,3 +61,11 @@ func TestExecReportsFailuresAndLimitsAnswers(t *testing.T) {
 		NewWithT(t).Expect(err).To(MatchError(MatchRegexp(want)))
 	}
 }
+
+// The deadline of a transfer is hours away, and the transfer has scratch space.
+func TestHandshakeEndsWhenItIsCanceled(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	c := apiServer(t, func(*http.Request) { cancel() })
+	NewWithT(t).Expect(c.Stream(ctx, "kube-system", "frozen", "task", []string{"cat"}, nil, io.Discard)).To(MatchError(context.Canceled))
+}

@@ -56,7 +56,7 @@ func (k Kubeconfigs) prepare(config *rest.Config, namespace string) {
 	config.UserAgent = k.UserAgent
 	if !k.Unlimited {
 		config.WarningHandlerWithContext = rest.NoWarnings{} // a cluster could fill the log
-		config.Wrap(func(next http.RoundTripper) http.RoundTripper { return limitedReplies{next, namespace} })
+		config.Wrap(func(next http.RoundTripper) http.RoundTripper { return withLimits(next, namespace) })
 	}
 }
 

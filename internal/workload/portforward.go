@@ -5,14 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"net/url"
 	"strconv"
 
-	gorilla "github.com/gorilla/websocket"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/transport/websocket"
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 )
 
@@ -30,30 +27,11 @@ var ErrRefused = errors.New("connection refused in the pod")
 // limits the time for the connection. The API server uses the kubelet of the
 // pod's node, so a failed kubelet leads to a timeout.
 func (c *Cluster) DialPod(ctx context.Context, namespace, pod string, port int) (net.Conn, error) {
-	socket, frame, err := c.openSocket(ctx, namespace, pod, "portforward", url.Values{"ports": {strconv.Itoa(port)}}, portForwardProtocol)
+	socket, err := c.openSocket(ctx, namespace, pod, "portforward", url.Values{"ports": {strconv.Itoa(port)}}, portForwardProtocol)
 	if err != nil {
 		return nil, fmt.Errorf("port-forward to port %d of pod %s/%s: %w", port, namespace, pod, err)
 	}
-	return &conn{Conn: socket, frame: frame}, nil
-}
-
-// openSocket connects to a subresource of a pod. frame is the maximum size of the data in one message.
-func (c *Cluster) openSocket(ctx context.Context, namespace, pod, subresource string, query url.Values, protocols ...string) (socket *gorilla.Conn, frame int, err error) {
-	target, err := podURL(c.config, namespace, pod, subresource)
-	if err != nil {
-		return nil, 0, err
-	}
-	target.RawQuery = query.Encode()
-	transport, holder, err := websocket.RoundTripperFor(c.config)
-	if err != nil {
-		return nil, 0, err
-	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), nil)
-	if err != nil {
-		return nil, 0, err
-	}
-	socket, err = websocket.Negotiate(transport, holder, req, protocols...)
-	return socket, holder.DataBufferSize(), err
+	return &conn{Conn: socket}, nil
 }
 
 func podURL(config *rest.Config, namespace, pod, subresource string) (*url.URL, error) {

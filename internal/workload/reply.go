@@ -4,21 +4,58 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/streaming/pkg/httpstream/wsstream"
 )
 
-// longestError is the part of an error's body that is read. The text becomes part of conditions and events.
-const longestError = 16 << 10
+const (
+	// longestError is the part of an error's body that is read. The text becomes part of conditions and events.
+	longestError = 16 << 10
+	// longestHeader limits the headers of a reply.
+	longestHeader = 128 << 10
+)
 
 var (
 	errLargeReply = Refuse("Drover refuses a reply of the workload cluster that needs more than %d MiB", largestReply>>20)
 	errLongWatch  = Refuse("Drover renews a watch after %d MiB", allowance>>20)
 )
+
+// withLimits adds the limits for the clusters of a namespace to a transport of client-go.
+func withLimits(next http.RoundTripper, namespace string) http.RoundTripper {
+	if _, isSocket := next.(*handshake); isSocket {
+		return next // the handshake and the readers of the socket have their own limits
+	}
+	if next == http.DefaultTransport {
+		next = ownDefaultTransport()
+	}
+	limitHeaders(next)
+	return limitedReplies{next, namespace}
+}
+
+// ownDefaultTransport serves kubeconfigs without settings for TLS.
+var ownDefaultTransport = sync.OnceValue(func() http.RoundTripper { return http.DefaultTransport.(*http.Transport).Clone() })
+
+// headerLimits guards the first and only write of a transport's limit, which precedes its first request.
+var headerLimits sync.Mutex
+
+// limitHeaders sets the limit for which client-go has no option. Go's default is 10 MiB for each request that runs.
+func limitHeaders(transport http.RoundTripper) {
+	switch t := transport.(type) {
+	case utilnet.RoundTripperWrapper:
+		limitHeaders(t.WrappedRoundTripper())
+	case *http.Transport:
+		headerLimits.Lock()
+		defer headerLimits.Unlock()
+		if t.MaxResponseHeaderBytes == 0 {
+			t.MaxResponseHeaderBytes = longestHeader
+		}
+	}
+}
 
 // limitedReplies reads each reply before the client does, and refuses what the manager has no memory for.
 type limitedReplies struct {
@@ -28,9 +65,6 @@ type limitedReplies struct {
 
 // RoundTrip implements http.RoundTripper.
 func (t limitedReplies) RoundTrip(request *http.Request) (*http.Response, error) {
-	if len(request.Header[wsstream.WebSocketProtocolHeader]) > 0 {
-		return t.next.RoundTrip(request) // the reader of the socket has its own limits
-	}
 	response, err := t.next.RoundTrip(request)
 	if err != nil {
 		return nil, err

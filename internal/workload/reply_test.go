@@ -289,3 +289,22 @@ func TestOnlyTheKindsInUseAreDiscovered(t *testing.T) {
 	g.Expect(list("apps/v1", "Deploymnet")).To(MatchError(meta.IsNoMatchError, "no match"))
 	g.Expect(list("helm.cattle.io/v1", "HelmChart")).To(MatchError(meta.IsNoMatchError, "no match"))
 }
+
+func TestHeadersHaveALimit(t *testing.T) {
+	for _, isHTTP2 := range []bool{false, true} {
+		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Padding", strings.Repeat("x", 2*longestHeader))
+			fixed(runtime.ContentTypeJSON, []byte(`{"kind":"Node","apiVersion":"v1"}`))(w, r)
+		}))
+		server.EnableHTTP2 = isHTTP2
+		server.StartTLS()
+		defer server.Close()
+		config := &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
+		Kubeconfigs{}.prepare(config, t.Name())
+		objects, err := NewClient(config)
+		NewWithT(t).Expect(err).NotTo(HaveOccurred())
+		NewWithT(t).Expect(objects.Get(t.Context(), client.ObjectKey{Name: "a"}, &corev1.Node{})).NotTo(Succeed(), "HTTP/2: %t", isHTTP2)
+		_, err = (&Cluster{config: config}).DialPod(t.Context(), SystemNamespace, "etcd-a", 2379)
+		NewWithT(t).Expect(RefusalOf(err)).To(Equal("Drover refuses a handshake of more than 128 KiB"), "%v", err)
+	}
+}
