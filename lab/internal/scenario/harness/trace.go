@@ -2,11 +2,13 @@ package harness
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -29,8 +31,9 @@ func (r *Run) ManagerScratch(ctx context.Context) (node, dir string) {
 }
 
 // TraceInstalledManager restarts the pod of the control-plane manager with a decision trace. save copies the trace to
-// the logs, where it is compared with the model at the end of the run.
-func (r *Run) TraceInstalledManager(ctx context.Context) (save func(context.Context)) {
+// the logs, where it is compared with the model at the end of the run. The copy leaves out the control planes in mocked,
+// as NAMESPACE/NAME: they have no etcd that the model could follow.
+func (r *Run) TraceInstalledManager(ctx context.Context, mocked ...string) (save func(context.Context)) {
 	const file = "drover-decisions.ndjson"
 	const flag = "--decision-trace=/scratch/" + file
 	manager := &appsv1.Deployment{
@@ -41,6 +44,10 @@ func (r *Run) TraceInstalledManager(ctx context.Context) (save func(context.Cont
 	pod := r.waitNewManager(ctx, manager.Namespace, func(pod *corev1.Pod) bool { return slices.Contains(pod.Spec.Containers[0].Args, flag) })
 	return func(ctx context.Context) {
 		trace := Must(r.Script(ctx, pod.Spec.NodeName, "cat "+scratchOf(pod)+file))
+		trace = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(trace)), func(line string) bool {
+			var record struct{ ControlPlane string }
+			return json.Unmarshal([]byte(line), &record) == nil && slices.Contains(mocked, record.ControlPlane)
+		}), "")
 		if trace == "" {
 			Require(errors.New("the decision trace is empty"))
 		}

@@ -37,10 +37,10 @@ func play(ctx context.Context, i *harness.Installation) {
 	judgeManagers(ctx, i, i.Repository.Drover)
 	c := createCluster(ctx, i)
 	judgeRequests(ctx, i, c)
-	judgeLogs(ctx, i)
+	i.CheckLogs(ctx)
 	upgrade(ctx, i, c)
 	c.DeleteAll(ctx, "under the upgraded managers")
-	judgeLogs(ctx, i)
+	i.CheckLogs(ctx)
 	remove(ctx, i)
 }
 

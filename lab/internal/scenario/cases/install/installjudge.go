@@ -1,7 +1,6 @@
 package install
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -99,35 +98,4 @@ func judgeCertificates(ctx context.Context, i *harness.Installation) {
 		harness.Require(i.Run.Management.List(ctx, list, client.InNamespace(d.Namespace)), "certificates in", d.Namespace)
 		i.Run.Check(d.Name, "needs no cert-manager", len(list.Items) == 0, "%d Certificates in %s", len(list.Items), d.Namespace)
 	}
-}
-
-// judgeLogs records whether a manager was refused something by the API server.
-func judgeLogs(ctx context.Context, i *harness.Installation) {
-	harness.Require(i.EachPod(ctx, func(pod *corev1.Pod, log string) error {
-		var refused []string
-		for line := range strings.Lines(log) {
-			if strings.Contains(line, "forbidden") {
-				refused = append(refused, harness.Shorten(strings.TrimSpace(line)))
-			}
-		}
-		first := ""
-		if len(refused) > 0 {
-			first = ", the first: " + refused[0]
-		}
-		i.Run.Check(pod.Namespace, "its rights suffice", len(refused) == 0, "%d refusals in the log%s", len(refused), first)
-		crash := crashOf(pod)
-		i.Run.Check(pod.Namespace, "never crashed", crash == "", "%s", cmp.Or(crash, "no crash"))
-		return nil
-	}))
-}
-
-// crashOf returns how a manager ended by itself, empty if none did. The kubelet ends one that does not answer its probes in
-// time, as happens on a busy computer: the exit code is 0 or that of a signal.
-func crashOf(pod *corev1.Pod) string {
-	for _, c := range pod.Status.ContainerStatuses {
-		if last := c.LastTerminationState.Terminated; last != nil && !slices.Contains([]int32{0, 128 + 9, 128 + 15}, last.ExitCode) {
-			return fmt.Sprintf("%s ended with exit code %d", c.Name, last.ExitCode)
-		}
-	}
-	return ""
 }

@@ -21,16 +21,19 @@ const dryRuns = 10
 func (a *troubledTeam) startDryRuns(ctx context.Context) {
 	a.r.Note("starting %d dry runs of %s with a slow bucket", dryRuns, a.name)
 	a.bucket = startMock(ctx, a.r, slowBucket)
-	s := a.spec(remoteCluster, -5)
-	s.Backups = &management.S3{Endpoint: a.bucket.address.String(), Bucket: "snapshots", AccessKey: "dummy", SecretKey: "dummy", CA: a.bucket.ca}
-	harness.Create(ctx, a.operator, harness.InNamespace(a.name, restores.Credentials(*s.Backups))...)
-	c := a.createWithoutServers(ctx, s, startMock(ctx, a.r, hangingAPI))
-	for i := range dryRuns {
-		spec := restores.FileSource(slowFile)
-		spec["clusterName"], spec["verifyOnly"] = s.Name, true
-		harness.Create(ctx, a.restorer, harness.InNamespace(a.name, harness.Object(harness.RestoreKind, fmt.Sprint(s.Name, "-", i), spec))...)
+	service := management.S3{Endpoint: a.bucket.address.String(), Bucket: "snapshots", AccessKey: "dummy", SecretKey: "dummy", CA: a.bucket.ca}
+	harness.Create(ctx, a.operator, harness.InNamespace(a.name, restores.Credentials(service))...)
+	for _, name := range remoteClusters {
+		s := a.spec(name, -5)
+		s.Backups = &service
+		a.createWithoutServers(ctx, s, a.hanging)
 	}
-	c.WaitNone(ctx, "the dry runs to download or to be queued", a.notRunning)
+	for i := range dryRuns {
+		cluster, spec := remoteClusters[i%len(remoteClusters)], restores.FileSource(slowFile)
+		spec["clusterName"], spec["verifyOnly"] = cluster, true
+		harness.Create(ctx, a.restorer, harness.InNamespace(a.name, harness.Object(harness.RestoreKind, fmt.Sprint(cluster, "-", i), spec))...)
+	}
+	a.canary.WaitNone(ctx, "the dry runs to download or to be queued", a.notRunning)
 	a.downloads = a.bucket.held.Load()
 }
 

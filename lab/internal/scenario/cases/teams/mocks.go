@@ -65,15 +65,19 @@ var discovery = map[string]string{
 		{"name": "pods", "kind": "Pod", "namespaced": true}, {"name": "secrets", "kind": "Secret", "namespaced": true}]}`,
 }
 
-// hangingAPI is an API server whose etcd stands still. It passes a health probe, so its clients keep asking.
+// hangingAPI is an API server that passes a health probe, and never answers a list. It counts Drover's lists of Nodes.
 func hangingAPI(m *mock, w http.ResponseWriter, request *http.Request) {
 	if answer, found := discovery[request.URL.Path]; found {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = io.WriteString(w, answer)
 		return
 	}
-	// Cluster API's manager asks too.
-	if strings.Contains(request.UserAgent(), "drover") {
+	// Before a manager uses a connection, it looks for its own pod. A hang at that point would spare its controllers.
+	if path.Base(path.Dir(request.URL.Path)) == "pods" {
+		http.NotFound(w, request)
+		return
+	}
+	if strings.Contains(request.UserAgent(), "drover") && path.Base(request.URL.Path) == "nodes" {
 		defer m.hold()()
 	}
 	<-request.Context().Done()

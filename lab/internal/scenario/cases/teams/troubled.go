@@ -19,10 +19,14 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
-// The clusters of the troubled team. Only the canary has a server. No message of Drover has these words by itself.
-const (
-	brokenCanary, hangingCluster = "aardvark", "anteater"
-	fileCluster, remoteCluster   = "antelope", "armadillo"
+// Clusters of the troubled team, with names that no message of Drover has by itself.
+const brokenCanary, hangingCluster, fileCluster = "aardvark", "anteater", "antelope"
+
+var (
+	// remoteClusters have the slow bucket. Together they ask for more transfers than a namespace gets.
+	remoteClusters = []string{"alpaca", "armadillo"}
+	// mockedClusters have no server.
+	mockedClusters = append([]string{hangingCluster, fileCluster}, remoteClusters...)
 )
 
 // troubledTeam has everything that could hold up another team.
@@ -37,7 +41,7 @@ type troubledTeam struct {
 
 // names returns the words that betray the team.
 func (a *troubledTeam) names() []string {
-	return []string{a.name, brokenCanary, hangingCluster, fileCluster, remoteCluster}
+	return append([]string{a.name, brokenCanary}, mockedClusters...)
 }
 
 // canarySpec has a lower order than all clusters of the other team.

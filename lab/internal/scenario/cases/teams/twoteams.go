@@ -7,6 +7,9 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
+// The namespaces of the teams.
+const troubledName, busyName = "team-a", "team-b"
+
 // Two is the scenario two-teams.
 var Two = harness.Scenario{
 	Name: "two-teams",
@@ -23,15 +26,20 @@ func play(ctx context.Context, r *harness.Run) {
 	management := r.NewInstallation(harness.Must(r.Lab.LocalManagementKubeconfig(ctx, "")))
 	err := harness.Attempt(func() {
 		platform := install(ctx, management)
-		saveTrace := r.TraceInstalledManager(ctx)
+		var mocked []string
+		for _, name := range mockedClusters {
+			mocked = append(mocked, troubledName+"/"+name)
+		}
+		saveTrace := r.TraceInstalledManager(ctx, mocked...)
 		share(ctx, platform)
+		management.CheckLogs(ctx)
 		saveTrace(ctx)
 	})
 	harness.Require(errors.Join(err, management.KeepLogs(ctx)))
 }
 
 func share(ctx context.Context, p *platform) {
-	a, b := &troubledTeam{team: p.addTeam(ctx, "team-a")}, &busyTeam{team: p.addTeam(ctx, "team-b")}
+	a, b := &troubledTeam{team: p.addTeam(ctx, troubledName)}, &busyTeam{team: p.addTeam(ctx, busyName)}
 	p.checkDoctor(ctx)
 	p.checkPage()
 	ctx, endWatch := b.watchFor(ctx, a.names())
@@ -43,8 +51,8 @@ func share(ctx context.Context, p *platform) {
 	b.awaitClusters(ctx)
 	checkRights(ctx, p, b.team, a.team)
 
-	a.startDryRuns(ctx)
 	a.hangCluster(ctx)
+	a.startDryRuns(ctx)
 	a.nameFile(ctx)
 	a.breakCanary(ctx)
 
