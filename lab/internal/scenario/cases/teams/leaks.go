@@ -34,7 +34,8 @@ func (t *team) watchFor(ctx context.Context, foreign []string) (_ context.Contex
 				mu.Lock()
 				defer mu.Unlock()
 				versions[kind.Kind]++
-				if leaks = append(leaks, mentions(kind.Kind+" "+o.GetName(), string(text), foreign)...); len(leaks) > 0 {
+				leaks = append(leaks, mentions(kind.Kind+" "+o.GetName(), string(text), foreign)...)
+				if len(leaks) > 0 {
 					stop()
 				}
 			})
