@@ -38,7 +38,9 @@ func (s *settings) setRollouts(o *manager.Options) error {
 		return fmt.Errorf("--wave-soak-time requires --provider %s or %s", controlPlaneProvider, bothProviders)
 	}
 	// The default of DROVER_FLEET_LABEL is a space, which stays if a tool replaces variables after it has parsed the YAML.
-	s.fleetLabel = strings.TrimSpace(s.fleetLabel)
+	if strings.TrimSpace(s.fleetLabel) == "" {
+		s.fleetLabel = ""
+	}
 	if problems := validation.IsQualifiedName(s.fleetLabel); s.fleetLabel != "" && len(problems) > 0 {
 		return fmt.Errorf("--fleet-label %q is invalid: use the key of a label without a value, such as example.com/team: %s", s.fleetLabel, problems[0])
 	}

@@ -157,6 +157,7 @@ func TestKubeconfigNamesNothingOfTheManager(t *testing.T) {
 	m.Eventually(accepted.credentials.Load).Should(HaveValue(Equal("Bearer of-the-team")))
 	for name, cp := range planes {
 		m.Eventually(m.health(cp)).Should(ContainSubstring("Secret %s-kubeconfig: the kubeconfig runs a command or reads local files, which is not allowed", name))
+		m.Expect(cp.Status.Verdict.State).To(Equal(controlplanev1.VerdictNeedsOperator))
 	}
 	m.Expect(refused.credentials.Load()).To(BeNil(), "a request with a refused kubeconfig")
 	m.Expect(touched).NotTo(BeAnExistingFile())

@@ -12,6 +12,7 @@ import (
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -148,6 +149,12 @@ func TestTransferEndsWithItsObject(t *testing.T) {
 			w.Eventually(slow.open.Load).Should(BeZero())
 			w.Eventually(scratchFiles).Should(BeEmpty())
 			w.Expect(slow.begun.Load()).To(BeEquivalentTo(1))
+			if strings.HasSuffix(name, "paused") {
+				w.Eventually(func() (string, error) {
+					err := api.Get(t.Context(), client.ObjectKeyFromObject(r), r)
+					return conditions.GetMessage(r, controlplanev1.SnapshotVerifiedCondition), err
+				}).Should(HaveSuffix("is no longer paused"))
+			}
 		})
 	}
 }

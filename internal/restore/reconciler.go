@@ -45,7 +45,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		New:         func() *controlplanev1.RKE2Restore { return &controlplanev1.RKE2Restore{} },
 		NewList:     func() client.ObjectList { return &controlplanev1.RKE2RestoreList{} },
 		ClusterName: func(object *controlplanev1.RKE2Restore) string { return object.Spec.ClusterName },
-		Reconcile:   r.reconcile, Obsolete: r.obsolete, Gone: r.gone, ControlPlaneChanged: progressChanged,
+		Reconcile:   r.reconcile, Obsolete: r.obsolete, Gone: r.gone, WhilePaused: r.reportPause, ControlPlaneChanged: progressChanged,
 	})
 }
 

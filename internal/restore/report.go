@@ -78,6 +78,15 @@ func waitingForPlace(object *controlplanev1.RKE2Restore, why string) state {
 	return state{verified: condition(metav1.ConditionUnknown, controlplanev1.QueuedReason, why), completed: pending(why)}
 }
 
+// reportPause shows that a pause has ended the transfer, or the wait for a place. Any other status stays as it is.
+func (r *Reconciler) reportPause(ctx context.Context, object *controlplanev1.RKE2Restore, paused string) error {
+	reason := conditions.GetReason(object, controlplanev1.SnapshotVerifiedCondition)
+	if reason != controlplanev1.VerifyingReason && reason != controlplanev1.QueuedReason {
+		return nil
+	}
+	return r.report(ctx, object, waitingForPlace(object, "The request is queued again when "+paused+" is no longer paused"))
+}
+
 // verifyingAgain reports the failure of the last attempt until the next one ends.
 func verifyingAgain(object *controlplanev1.RKE2Restore) state {
 	c := conditions.Get(object, controlplanev1.SnapshotVerifiedCondition)

@@ -39,13 +39,25 @@ func (j *judge) ofContact() []concern {
 		return nil
 	}
 	c := newConcern(model.CauseUnreachable, plan.RequireHealthyControlPlane, "the workload cluster is unreachable", model.RemedyReconnect)
-	if why := cmp.Or(j.s.Cluster.Refusal, j.drift()); why != "" {
-		c.wait.Message += ": " + why
+	if drift := j.drift(); drift != "" {
+		c.wait.Message += ": " + drift
 	}
 	if len(j.Decision.Waits) > 0 {
 		c.wait.Rule = j.Decision.Waits[0].Rule
 	}
 	return []concern{j.forContact(c)}
+}
+
+// ofRefusal returns the kubeconfig or the reply that Drover does not accept. Unlike an outage, that needs no patience.
+func (j *judge) ofRefusal() []concern {
+	isDeleted := j.s.ControlPlane.Deleting || j.s.Cluster.Deleting
+	if j.s.Cluster.Refusal == "" || j.s.WorkloadObserved() || isDeleted {
+		return nil
+	}
+	c := newConcern(model.CauseUnreachable, plan.RequireHealthyControlPlane, j.s.Cluster.Refusal, model.RemedyCorrectBlocker)
+	c.subject += "/Refusal"
+	c.proven = true
+	return []concern{c}
 }
 
 // drift returns the problem of the first server whose host has another name or address, empty for none.

@@ -96,7 +96,7 @@ func Judge(in Input) Result {
 	out := Result{Waits: slices.Concat(in.Decision.Waits, j.workerWaits())}
 	ofPlanner, ofWorkers := out.Waits[:len(in.Decision.Waits)], out.Waits[len(in.Decision.Waits):]
 	out.NewServer = j.followNewServer()
-	concerns := slices.Concat(j.ofEtcd(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(ofPlanner), j.ofRestarts(), j.ofServers(), j.ofContact())
+	concerns := slices.Concat(j.ofEtcd(), j.ofRefusal(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(ofPlanner), j.ofRestarts(), j.ofServers(), j.ofContact())
 	concerns = append(concerns, j.ofWaits(ofWorkers)...) // last, so that a worker hides no other problem
 	out.Timers = j.timers(concerns)
 

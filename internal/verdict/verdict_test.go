@@ -2,13 +2,17 @@ package verdict_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/api/meta"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/verdict"
@@ -279,4 +283,26 @@ func TestHealthThatDoesNotLastNeedsAnOperator(t *testing.T) {
 	p.ControlPlane.Slot = model.SlotNotNeeded
 	p.expect(0, "Settled")
 	g.Expect(conditions.IsFalse(p.Object, controlplanev1.RollingOutCondition)).To(BeTrue())
+}
+
+func TestARefusalNeedsAnOperatorAtOnce(t *testing.T) {
+	p := rollout(t)
+	p.setSpecBack()
+	p.expect(0, "Settled")
+	observed := p.Observation
+	p.Machines = slices.Clone(p.Machines)
+	for i := range p.Machines {
+		p.Machines[i].Node = model.Unknown[model.Node]("no connection", p.Now)
+	}
+	p.Etcd.Members = model.Unknown[[]model.Member]("no connection", p.Now)
+	p.Cluster.Refusal = "Drover refuses Secret prod-kubeconfig"
+	g := NewWithT(t)
+	status := report.Make(report.Input{ControlPlane: p.Object, Cluster: &clusterv1.Cluster{}, Observation: p.Observation, Decision: plan.Decide(p.Observation), LastContact: p.Now}).Status
+	g.Expect(status.Verdict).To(And(HaveField("State", controlplanev1.VerdictNeedsOperator), HaveField("Message", p.Cluster.Refusal)))
+	g.Expect(meta.FindStatusCondition(status.Conditions, controlplanev1.EtcdClusterHealthyCondition)).To(HaveField("Message", p.Cluster.Refusal))
+	g.Expect(meta.IsStatusConditionTrue(status.Conditions, controlplanev1.AvailableCondition)).To(BeTrue(), "as at the start of any outage")
+	p.expect(time.Second, "Unreachable")
+	observed.Now = p.Now
+	p.Observation = observed
+	p.expect(time.Second, "Settled")
 }

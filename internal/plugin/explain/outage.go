@@ -32,6 +32,9 @@ func (e *Explanation) leadWithOutage(in Input) {
 	case len(alarms) > 0:
 		e.block("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
 			"remove the cause and disarm the alarm ("+model.Manual+"operate/quorum-lost.md#etcd-has-an-alarm)")
+	case s.Cluster.Refusal != "" && !s.WorkloadObserved():
+		e.block(s.Cluster.Refusal, model.RunbookUnreachable, "Drover continues when the cause is corrected",
+			"correct the kubeconfig, or what the cluster replies ("+model.RunbookUnreachable+"#a-refused-kubeconfig)")
 	case (in.Forbidden || len(in.Denied) > 0) && !in.Reported.AvailableUnknown:
 		// Only a permission is missing.
 	case !s.WorkloadObserved():

@@ -28,6 +28,10 @@ func TestHeadline(t *testing.T) {
 		"healthy":     {func(*Input) {}, "Scaling up. Nothing needs you.", true},
 		"unreachable": {(*Input).disconnect, "the workload cluster is unreachable", false},
 		"no endpoint": {func(in *Input) { in.Observation.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a"} }, "the control-plane endpoint does not respond", true},
+		"a refused kubeconfig": {func(in *Input) {
+			in.disconnect()
+			in.Observation.Cluster.Refusal = "Drover refuses Secret prod-kubeconfig"
+		}, "Needs you: Drover refuses Secret prod-kubeconfig", false},
 		"no leader": {func(in *Input) {
 			in.disconnect()
 			in.Observation.Etcd.Leaderless = []string{"node-cp-a"}

@@ -249,6 +249,7 @@ func TestOnlyOwnClustersAreConnected(t *testing.T) {
 	for name, change := range map[string]func(*world){
 		"deleted":        func(w *world) { w.cluster = &clusterv1.Cluster{} },
 		"other provider": func(w *world) { w.cluster.Spec.ControlPlaneRef.Kind = "KubeadmControlPlane" },
+		"no provider":    func(w *world) { w.cluster.Spec.ControlPlaneRef = clusterv1.ContractVersionedObjectReference{} },
 		"other shard":    func(w *world) { w.WatchFilter = "b" },
 	} {
 		inWorld(t, func(w *world) {
