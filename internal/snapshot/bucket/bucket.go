@@ -197,7 +197,7 @@ func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
 	found := b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: folder + prefix, MaxKeys: pageEntries})
 	defer func() {
 		cancel()
-		for range found { //nolint:revive // the client's goroutine ends only if its last error is received
+		for range found { // the client's goroutine ends only if its last error is received
 		}
 	}()
 	var out []Object
