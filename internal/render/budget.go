@@ -35,8 +35,10 @@ type inputSize struct{ bytes, items, lookahead int }
 // functions take such settings for empty, or refuse them.
 func Oversize(in Input) string {
 	var size inputSize
-	var texts []string
-	size.add(reflect.ValueOf([]any{in.Config, in.Server, in.Contents}), &texts)
+	texts := make([]string, 0, 32)
+	for _, part := range []any{&in.Config, &in.Server, &in.Contents} {
+		size.add(reflect.ValueOf(part), &texts)
+	}
 	if size.items > maxItems {
 		return fmt.Sprintf("the lists and maps of the settings have more than %d items", maxItems)
 	}
@@ -163,6 +165,9 @@ func (in *Input) checkRestored() {
 
 // UserDataFit reports whether all values of additionalUserData.data may be decoded, as written and as rendered.
 func UserDataFit(data map[string]string) bool {
+	if len(data) == 0 {
+		return true
+	}
 	in := Input{}
 	in.Config.AgentConfig.AdditionalUserData = bootstrapv1.AdditionalUserData{Data: data}
 	if Oversize(in) != "" {

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"sigs.k8s.io/yaml"
 
@@ -170,13 +171,15 @@ func writtenAt(in *Input, field string) any {
 		if value.Kind() != reflect.Struct {
 			return nil
 		}
-		at := slices.IndexFunc(reflect.VisibleFields(value.Type()), func(f reflect.StructField) bool {
-			return strings.Split(f.Tag.Get("json"), ",")[0] == name
+		fields := fieldsOf(value.Type())
+		at := slices.IndexFunc(fields, func(f reflect.StructField) bool {
+			key, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+			return key == name
 		})
 		if at < 0 {
 			return nil
 		}
-		value = value.FieldByIndex(reflect.VisibleFields(value.Type())[at].Index)
+		value = value.FieldByIndex(fields[at].Index)
 	}
 	return value.Interface()
 }
@@ -228,4 +231,15 @@ func kubeletFiles(in *Input, config effective.Config, files []file) []effective.
 		out = append(out, byName[name])
 	}
 	return out
+}
+
+// visibleFields contains the fields of each struct of the API, because each observation reads them.
+var visibleFields sync.Map
+
+func fieldsOf(t reflect.Type) []reflect.StructField {
+	fields, isKnown := visibleFields.Load(t)
+	if !isKnown {
+		fields, _ = visibleFields.LoadOrStore(t, reflect.VisibleFields(t))
+	}
+	return fields.([]reflect.StructField)
 }

@@ -257,7 +257,7 @@ func (w *World) Scope() *scope.Scope {
 	return s
 }
 
-// connections replaces Cluster API's ClusterCache.
+// connections replaces the Monitor.
 type connections struct{ w *World }
 
 // GetUncachedClient implements workload.Connections.
@@ -273,7 +273,7 @@ func (c connections) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Con
 	return &rest.Config{}, nil
 }
 
-// Connections returns a replacement for Cluster API's ClusterCache.
+// Connections returns a replacement for the Monitor.
 func (w *World) Connections() workload.Connections { return connections{w} }
 
 // Pool keeps the connections to the real members.

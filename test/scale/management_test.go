@@ -88,7 +88,7 @@ func (m *managementCluster) add(t *testing.T, name string) {
 	}
 }
 
-// remove deletes a Cluster. The ClusterCache then ends the connection.
+// remove deletes a Cluster. The Monitor then ends the connection.
 func (m *managementCluster) remove(t *testing.T, name string) {
 	t.Helper()
 	if err := m.api.Delete(t.Context(), &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: name}}); err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -142,16 +143,32 @@ func (r referenceReader) Get(ctx context.Context, key client.ObjectKey, obj clie
 		return r.definitions.Get(ctx, key, obj, opts...)
 	}
 	// For a cluster-scoped kind, a client ignores the namespace. Not even the existence of such an object is shown.
-	if c, ok := r.definitions.(client.Client); ok {
-		if namespaced, err := c.IsObjectNamespaced(obj); err == nil && !namespaced {
-			return errClusterScoped
-		}
+	if r.isClusterScoped(obj) {
+		return errClusterScoped
 	}
 	err := r.objects.Get(ctx, key, obj, opts...)
 	if err == nil && obj.GetNamespace() != key.Namespace {
 		return errClusterScoped
 	}
 	return err
+}
+
+// namespacedKinds contains the GroupKinds that are known to be namespaced. Each question to a REST mapper allocates more than
+// a hundred objects.
+var namespacedKinds sync.Map
+
+// isClusterScoped reports whether the kind of an object is known to have no namespace.
+func (r referenceReader) isClusterScoped(obj client.Object) bool {
+	kind := obj.GetObjectKind().GroupVersionKind().GroupKind()
+	c, hasMapper := r.definitions.(client.Client)
+	if _, isKnown := namespacedKinds.Load(kind); isKnown || !hasMapper {
+		return false
+	}
+	namespaced, err := c.IsObjectNamespaced(obj)
+	if err == nil && namespaced {
+		namespacedKinds.Store(kind, true)
+	}
+	return err == nil && !namespaced
 }
 
 var errClusterScoped = errors.New("the kind is cluster-scoped, which is not allowed: reference an object in the namespace")
