@@ -21,11 +21,14 @@ import (
 )
 
 // pluginScript prints its network, a local file and a line of input, and then waits for a signal or the end of the input.
+// It reads in the background: dash runs no trap during a `read` that began just after the signal, but does during `wait`.
 const pluginScript = `#!/bin/sh
 trap 'exit 7' INT
 trap 'exit 8' TERM
 echo "$(readlink /proc/self/ns/net) $(cat "$1")"
-while read -r line; do echo "got $line"; done
+exec 3<&0
+while read -r line; do echo "got $line"; done <&3 &
+wait
 exit 9
 `
 
