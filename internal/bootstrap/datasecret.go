@@ -3,6 +3,7 @@ package bootstrap
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,12 +14,18 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/secretwrite"
 	"github.com/drover-project/drover/internal/render"
 )
 
 // generate creates the bootstrap data of a Machine. The error is a Wait if the data can't be created yet.
 func (r *Reconciler) generate(ctx context.Context, t *target) error {
+	// The data are a document that the user chooses, and Cluster API's managers trust every Secret with such a name.
+	if suffix := secrets.Names("").Kubeconfig; strings.HasSuffix(t.Config.Name, suffix) {
+		return bootstrapdata.WaitFor(bootstrapv1.DataSecretNotAvailableReason,
+			"a Secret whose name ends with %s is the kubeconfig of a Cluster; create the RKE2Config with another name", suffix)
+	}
 	in, out, err := r.render(ctx, t)
 	if err != nil {
 		return err
@@ -96,7 +103,7 @@ func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output
 	}
 	if ref := bootstrapdata.OwnerOf(found, bootstrapv1.GroupVersion.Group, configKind); ref == nil || ref.Name != t.Config.Name {
 		return false, bootstrapdata.WaitFor(bootstrapv1.DataSecretNotAvailableReason,
-			"Secret %s already exists and does not belong to this RKE2Config; delete or rename the Secret", key).LookAgain()
+			"Secret %s already exists and does not belong to this RKE2Config; create the RKE2Config with another name", key).LookAgain()
 	}
 	found.Labels = secret.Labels
 	found.OwnerReferences = secret.OwnerReferences

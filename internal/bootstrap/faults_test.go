@@ -6,6 +6,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -22,6 +23,15 @@ func TestForeignSecretIsKept(t *testing.T) {
 	w.Expect(api.Create(w.ctx, foreign)).To(Succeed())
 	w.server("cp-1", nil)
 	w.waits("cp-1", bootstrapv1.DataSecretNotAvailableReason, "exists and does not belong to this RKE2Config")
+}
+
+func TestDataAreNeverAKubeconfig(t *testing.T) {
+	w := newWorld(t)
+	w.provision()
+	w.secrets()
+	w.server("later-kubeconfig", nil)
+	w.waits("later-kubeconfig", bootstrapv1.DataSecretNotAvailableReason, "create the RKE2Config with another name")
+	w.Expect(api.Get(w.ctx, w.key("later-kubeconfig"), &corev1.Secret{})).To(MatchError(apierrors.IsNotFound, "NotFound"))
 }
 
 func TestSecretWithoutKey(t *testing.T) {
