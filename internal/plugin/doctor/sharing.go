@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -82,7 +83,7 @@ func (i *installation) references(context.Context) []check.Finding {
 	})
 }
 
-func (i *installation) fleets(context.Context) []check.Finding {
+func (i *installation) fleets(ctx context.Context) []check.Finding {
 	return i.eachManager(controlPlaneProvider, func(m managerFlags) []check.Finding {
 		switch {
 		case m.rollouts == 0 && m.soak == 0:
@@ -90,12 +91,25 @@ func (i *installation) fleets(context.Context) []check.Finding {
 		case m.namespace != "":
 			return passed("the manager watches only namespace %s", m.namespace)
 		case m.fleetLabel != "":
-			return passed("the label %s of a Namespace names its fleet", m.fleetLabel)
+			return i.fleetLabel(ctx, m.fleetLabel)
 		default:
 			return found(check.Warning, "set the chart value fleetLabel, or DROVER_FLEET_LABEL",
 				"all namespaces share the waves and rollout slots, so one team can hold up all others")
 		}
 	})
+}
+
+// fleetLabel shows a mistyped label, which separates a team's canaries from its other clusters.
+func (i *installation) fleetLabel(ctx context.Context, label string) []check.Finding {
+	list := &corev1.NamespaceList{}
+	if err := i.Client.List(ctx, list, client.HasLabels{label}); err != nil {
+		return unknown("list Namespaces", err)
+	}
+	labeled := slices.DeleteFunc(list.Items, func(n corev1.Namespace) bool { return n.Labels[label] == "" })
+	if len(labeled) == 0 {
+		return passed("no Namespace has the label %s, so each namespace is a fleet of its own", label)
+	}
+	return passed("the label %s names the fleet of %s; each other namespace is a fleet of its own", label, explain.Plural(len(labeled), "Namespace"))
 }
 
 func (i *installation) extension(context.Context) []check.Finding {

@@ -88,6 +88,19 @@ func TestOneOpenManagerIsEnough(t *testing.T) {
 	g.Expect(sharing(t, []appsv1.Deployment{closed})["references"]).To(HavePrefix("unknown"), "the bootstrap manager is not found")
 }
 
+func TestMistypedFleetLabelShows(t *testing.T) {
+	namespace := func(name, fleet string) client.Object {
+		return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"fleet": fleet}}}
+	}
+	fleets := func(label string) string {
+		managers := []appsv1.Deployment{managerWith(ourProviders[1], "--wave-soak-time=1d --fleet-label="+label)}
+		return sharing(t, managers, namespace("test", "shop"), namespace("production", "shop"), namespace("alone", ""))["fleets"]
+	}
+	g := NewWithT(t)
+	g.Expect(fleets("fleet")).To(ContainSubstring("names the fleet of 2 Namespaces"))
+	g.Expect(fleets("flet")).To(ContainSubstring("no Namespace has the label flet"))
+}
+
 func TestOpenRoles(t *testing.T) {
 	role := func(partOf, to, value string) client.Object {
 		return &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: partOf + to, Labels: map[string]string{
