@@ -48,6 +48,7 @@ func TestCluster(t *testing.T) {
 	t.Run("plan", w.plan)
 	t.Run("with few rights", w.withFewRights)
 	t.Run("with no rights", w.withNoRights)
+	t.Run("without a Cluster", w.withoutCluster)
 	t.Run("down for a restore", w.downForRestore)
 	t.Run("plan in place", w.planInPlace)
 	t.Run("plan refuses what apply refuses", w.planRefuses)

@@ -46,6 +46,8 @@ type Session struct {
 	Connector *connect.Connector
 	Denied    *permission.Recorder
 	Key       client.ObjectKey
+	// controlPlane is the name that the operator gave instead of the Cluster's, empty for none.
+	controlPlane string
 	// dryRuns is the only access with which the session may send a write, and only as a dry run.
 	dryRuns *rest.Config
 	// neededSecrets are the Secrets that a full view of the last observation needs.
@@ -101,6 +103,7 @@ func (s *Session) Resolve(ctx context.Context) error {
 		return fmt.Errorf("failed to read Cluster %s: %w", s.Key, err)
 	}
 	if cp := (&controlplanev1.RKE2ControlPlane{}); s.Client.Get(ctx, s.Key, cp) == nil {
+		s.controlPlane = cp.Name
 		s.Key.Name = fleet.ClusterOf(cp).Name
 	}
 	s.Denied.Clear()
@@ -110,7 +113,10 @@ func (s *Session) Resolve(ctx context.Context) error {
 // Load reads the Cluster, its control plane and their objects.
 func (s *Session) Load(ctx context.Context) (*scope.Scope, error) {
 	cluster := &clusterv1.Cluster{}
-	if err := s.Client.Get(ctx, s.Key, cluster); err != nil {
+	if err := s.Client.Get(ctx, s.Key, cluster); apierrors.IsNotFound(err) && s.controlPlane != "" {
+		return nil, fmt.Errorf("RKE2ControlPlane %s/%s has no Cluster, and Drover does nothing until a Cluster names it in spec.controlPlaneRef: %w",
+			s.Key.Namespace, s.controlPlane, err)
+	} else if err != nil {
 		return nil, fmt.Errorf("failed to read Cluster %s: %w", s.Key, err)
 	}
 	key, ok := scope.ControlPlaneOf(cluster)
