@@ -41,15 +41,6 @@ func (c *Cluster) Workers(ctx context.Context) ([]corev1.Node, error) {
 	return nodes, nil
 }
 
-// EachWorker calls visit for each of the Workers.
-func (c *Cluster) EachWorker(ctx context.Context, visit func(*corev1.Node)) error {
-	nodes, err := c.Workers(ctx)
-	for i := range nodes {
-		visit(&nodes[i])
-	}
-	return err
-}
-
 // HostNetworkPods returns the running pods in the network of a Node's host, those of the system first. A port-forward to
 // such a pod reaches the ports of the host.
 func (c *Cluster) HostNetworkPods(ctx context.Context, node string) ([]client.ObjectKey, error) {

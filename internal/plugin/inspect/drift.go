@@ -29,10 +29,17 @@ func (s *Session) driftedWorkers(ctx context.Context, v *Seen) []explain.Worker 
 	if len(unready) == 0 {
 		return nil
 	}
-	nodes := map[string]*corev1.Node{}
 	session, err := s.Connector.Open(ctx, v.scope)
-	if err != nil || session.Workload.EachWorker(ctx, func(node *corev1.Node) { nodes[node.Name] = node }) != nil {
+	if err != nil {
 		return nil
+	}
+	workers, err := session.Workload.Workers(ctx)
+	if err != nil {
+		return nil
+	}
+	nodes := map[string]*corev1.Node{}
+	for i := range workers {
+		nodes[workers[i].Name] = &workers[i]
 	}
 	var out []explain.Worker
 	for _, m := range unready {

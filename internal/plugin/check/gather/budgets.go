@@ -24,9 +24,6 @@ import (
 	"github.com/drover-project/drover/internal/workload/drainrule"
 )
 
-// podPage is the number of pods in one response.
-const podPage = 250
-
 // drain is the drain of one Node.
 type drain struct {
 	machine *clusterv1.Machine
@@ -59,23 +56,27 @@ func (r *reader) holds(ctx context.Context, servers []forecast.Server, planned b
 	var out []check.Hold
 	evicts := r.evictions(ctx)
 	for _, namespace := range slices.Sorted(maps.Keys(budgets)) {
-		err := r.eachPod(ctx, namespace, func(pod *corev1.Pod) error {
-			d, drained := drains[pod.Spec.NodeName]
-			problem, held := blocker.Budget(pod, budgets[namespace])
-			if !drained || !held {
-				return nil
-			}
+		held, err := workload.List(ctx, r.cluster.Workload.Client(), &corev1.PodList{}, func(pod *corev1.Pod) bool {
+			_, isDrained := drains[pod.Spec.NodeName]
+			_, isHeld := blocker.Budget(pod, budgets[namespace])
+			return isDrained && isHeld
+		}, client.InNamespace(namespace))
+		if err != nil {
+			return nil, fmt.Errorf("failed to list pods in %s: %w", namespace, err)
+		}
+		for i := range held {
+			pod, d := &held[i], drains[held[i].Spec.NodeName]
 			evicted, err := evicts(d.machine, pod)
+			if err != nil {
+				return nil, err
+			}
 			if evicted {
+				problem, _ := blocker.Budget(pod, budgets[namespace])
 				out = append(out, check.Hold{
 					Namespace: namespace, Pod: pod.Name, Node: pod.Spec.NodeName, Why: problem.Why, Unblock: problem.Unblock, Drain: d.kind,
 					Limit: time.Duration(ptr.Deref(d.machine.Spec.Deletion.NodeDrainTimeoutSeconds, 0)) * time.Second,
 				})
 			}
-			return err
-		})
-		if err != nil {
-			return nil, err
 		}
 	}
 	return out, nil
@@ -153,27 +154,5 @@ func (r *reader) evictions(ctx context.Context) func(*clusterv1.Machine, *corev1
 		}
 		how, err := rules[key].Of(ctx, pod, labelsOf)
 		return how.Behavior == clusterv1.MachineDrainRuleDrainBehaviorDrain, err
-	}
-}
-
-// eachPod visits the pods of a namespace until an error. Each page of the list has its own deadline.
-func (r *reader) eachPod(ctx context.Context, namespace string, visit func(*corev1.Pod) error) error {
-	for next := ""; ; {
-		list := &corev1.PodList{}
-		call, cancel := workload.ForCalls(ctx, 1)
-		err := r.cluster.Workload.Client().List(call, list, client.InNamespace(namespace), client.Limit(podPage), client.Continue(next))
-		cancel()
-		if err != nil {
-			return fmt.Errorf("failed to list pods in %s: %w", namespace, err)
-		}
-		for i := range list.Items {
-			if err := visit(&list.Items[i]); err != nil {
-				return err
-			}
-		}
-		next = list.Continue
-		if next == "" {
-			return nil
-		}
 	}
 }

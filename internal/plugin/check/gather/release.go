@@ -76,7 +76,9 @@ func (r *reader) hosts(ctx context.Context) ([]check.Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = r.cluster.Workload.EachWorker(ctx, func(node *corev1.Node) {
+	nodes, err := r.cluster.Workload.Workers(ctx)
+	for i := range nodes {
+		node := &nodes[i]
 		in, hasGroup := workers[node.Name]
 		if !hasGroup {
 			in = render.Input{Role: render.Worker, Shared: true}
@@ -84,7 +86,7 @@ func (r *reader) hosts(ctx context.Context) ([]check.Host, error) {
 		if node.Status.NodeInfo.OperatingSystem != string(corev1.Windows) {
 			hosts = append(hosts, r.hostOf(in, node))
 		}
-	})
+	}
 	upToDate := map[string]bool{}
 	for i := range machines.Items {
 		upToDate[machines.Items[i].Status.NodeRef.Name] = conditions.IsTrue(&machines.Items[i], clusterv1.MachineUpToDateCondition)

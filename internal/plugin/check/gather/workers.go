@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -51,8 +50,10 @@ func (r *reader) kubelets(ctx context.Context) (map[string][]string, error) {
 		return nil, r.unreachable
 	}
 	out := map[string][]string{}
-	return out, r.cluster.Workload.EachWorker(ctx, func(node *corev1.Node) {
-		runs := node.Status.NodeInfo.KubeletVersion
-		out[runs] = append(out[runs], node.Name)
-	})
+	nodes, err := r.cluster.Workload.Workers(ctx)
+	for i := range nodes {
+		runs := nodes[i].Status.NodeInfo.KubeletVersion
+		out[runs] = append(out[runs], nodes[i].Name)
+	}
+	return out, err
 }
