@@ -53,7 +53,10 @@ func (r *Reconciler) delete(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 	if !controllerutil.ContainsFinalizer(s, controlplanev1.RKE2SnapshotFinalizer) || !asksToDeleteFile || fileOf(s) == "" {
 		return 0, r.setFinalizer(ctx, s, false)
 	}
-	operation.Continue(ctx, transfer.Lookup, s.Spec.ClusterName, func(ctx context.Context) (time.Duration, error) { return r.deleteWithFile(ctx, s, t) })
+	queued := operation.Continue(ctx, transfer.Lookup, s.Spec.ClusterName, func(ctx context.Context) (time.Duration, error) { return r.deleteWithFile(ctx, s, t) })
+	if queued != "" {
+		return 0, r.reportQueuedDeletion(ctx, s, queued)
+	}
 	return 0, nil
 }
 

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
@@ -72,4 +74,41 @@ func TestSnapshotsTakeTurns(t *testing.T) {
 	close(proceed)
 	f.await(second, controlplanev1.SnapshotAvailableReason)
 	expectVerdict(t, second, "Current")
+}
+
+// A Cluster has two places for deletions.
+func TestThirdDeletionSaysThatItIsQueued(t *testing.T) {
+	f := running(t)
+	var all []*controlplanev1.RKE2Snapshot
+	for _, name := range []string{"first", "second", "third"} {
+		s := f.snapshot(name, f.put(name, time.Hour, token))
+		f.create(s)
+		f.await(s, controlplanev1.SnapshotAvailableReason)
+		all = append(all, s)
+	}
+	var deletions atomic.Int32
+	proceed := make(chan struct{})
+	f.s3.Intercept(func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodDelete {
+			deletions.Add(1)
+			select {
+			case <-proceed:
+			case <-r.Context().Done():
+			}
+		}
+		return false
+	})
+	f.delete(all[0], all[1])
+	f.Eventually(deletions.Load).Should(BeEquivalentTo(2))
+	third := all[2]
+	f.delete(third)
+	f.Eventually(func() (string, error) {
+		err := api.Get(t.Context(), client.ObjectKeyFromObject(third), third)
+		return conditions.GetReason(third, controlplanev1.ReconcilingCondition), err
+	}).Should(Equal(controlplanev1.QueuedReason))
+	close(proceed)
+	for _, s := range all {
+		f.awaitGone(s)
+	}
+	f.Expect(f.s3.Keys()).To(BeEmpty())
 }

@@ -55,6 +55,17 @@ func (r *Reconciler) reportQueued(ctx context.Context, s *controlplanev1.RKE2Sna
 	return operation.Report(ctx, r.Client, s, func(s *controlplanev1.RKE2Snapshot) { operation.SetVerdict(s, c, false, "") }, c)
 }
 
+// reportQueuedDeletion says why a deletion waits. Available stays, because the file is still there, and so does the
+// failure of an earlier attempt.
+func (r *Reconciler) reportQueuedDeletion(ctx context.Context, s *controlplanev1.RKE2Snapshot, why string) error {
+	if conditions.GetReason(s, controlplanev1.SnapshotAvailableCondition) == controlplanev1.SnapshotDeletionFailedReason {
+		return nil
+	}
+	return operation.Report(ctx, r.Client, s, func(s *controlplanev1.RKE2Snapshot) {
+		operation.SetVerdict(s, metav1.Condition{Reason: controlplanev1.QueuedReason, Message: why}, false, "")
+	})
+}
+
 // reportBegun ends the report of a wait. While the first attempt runs, there is no condition Available.
 func (r *Reconciler) reportBegun(ctx context.Context, s *controlplanev1.RKE2Snapshot) error {
 	if !isQueued(s) {
