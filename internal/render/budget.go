@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"reflect"
-	"regexp"
-	"slices"
 	"strings"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -24,12 +22,10 @@ const (
 	maxUnpacked, maxHead, maxHeads = 64 << 20, 1 << 20, 8 << 20
 	// maxRestored is the maximum size of all expressions that replace their marks.
 	maxRestored = 2 * MaxInput
-	// maxLookahead is how much text the search for tags may read again. Each tag without an end is followed to the end of the text.
-	maxLookahead = 4 << 20
 )
 
 // inputSize sums up the input of one machine.
-type inputSize struct{ bytes, items, lookahead int }
+type inputSize struct{ bytes, items int }
 
 // Oversize returns why the settings and their contents are too large to be looked at, empty if they are not. Other
 // functions take such settings for empty, or refuse them.
@@ -50,24 +46,8 @@ func Oversize(in Input) string {
 	}
 	// A tag can begin in one command and end in another.
 	commands := strings.Join(in.Config.PreRKE2Commands, "\n") + "\n" + strings.Join(in.Config.PostRKE2Commands, "\n")
-	for _, text := range append(texts, commands) {
-		if strings.Contains(text, "{{") || strings.Contains(text, "{%") {
-			size.search(templateToken, text)
-			size.search(templateTag, text)
-		}
-	}
-	if size.lookahead > maxLookahead {
-		return "the settings have too many template tags without an end"
-	}
-	// All tags of the commands are read again for each variable.
-	tags := tagsOf(commands)
-	if length := len(strings.Join(tags, "")); length*len(slices.DeleteFunc(tags, isNoDefinition)) > maxLookahead {
-		return "the commands define too many variables for cloud-init"
-	}
-	return ""
+	return tooManyTags(texts, commands)
 }
-
-func isNoDefinition(tag string) bool { return !definition.MatchString(tag) }
 
 // add adds a value, and collects its texts.
 func (s *inputSize) add(v reflect.Value, texts *[]string) {
@@ -102,19 +82,6 @@ func (s *inputSize) add(v reflect.Value, texts *[]string) {
 			*texts = append(*texts, v.String())
 		}
 	default:
-	}
-}
-
-// search adds what the search for all matches reads beyond each match.
-func (s *inputSize) search(pattern *regexp.Regexp, text string) {
-	for s.lookahead <= maxLookahead {
-		reader := strings.NewReader(text)
-		at := pattern.FindReaderIndex(reader)
-		if at == nil {
-			break
-		}
-		text = text[at[1]:]
-		s.lookahead += len(text) - reader.Len()
 	}
 }
 

@@ -84,6 +84,7 @@ func TestNoSpecExhaustsTheManager(t *testing.T) {
 		"aliases in files of RKE2":     {withFiles(5, "/etc/rancher/rke2/config.yaml.d/%d.yaml", aliases(long, 10_000), ""), ""},
 		"aliases for the kubelet":      {withFiles(5, "/var/lib/rancher/rke2/agent/etc/kubelet.conf.d/%d.conf", aliases(long, 10_000), ""), ""},
 		"tags without an end":          {withFiles(1, "/f%d", strings.Repeat("{# {{a}}", 15_000), ""), "tags without an end"},
+		"long tags":                    {withFiles(6, "/f%d", "{{ ds."+long+" }}", ""), "more than 512 KiB"},
 		"many variables":               {func(s *spec) { s.PreRKE2Commands = numbered(4000, "echo {%% set v%d = 1 %%}") }, "too many variables"},
 		"nested commands":              {func(s *spec) { s.PreRKE2Commands = []string{strings.Repeat("$(", 500_000)} }, ""},
 		"large Ignition": {withUserData(bootstrapv1.Ignition,
