@@ -72,6 +72,8 @@ func configOf(text []byte) (*rest.Config, error) {
 		// The error of the parser is omitted, because it could quote a key.
 		return nil, errors.New("the kubeconfig is invalid")
 	}
+	// Other contexts are never used, and may be those of people. If none is current, all of them are checked.
+	_ = clientcmdapi.MinifyConfig(raw)
 	for _, user := range raw.AuthInfos {
 		runsCode := user.Exec != nil || user.AuthProvider != nil
 		readsFiles := user.ClientCertificate != "" || user.ClientKey != "" || user.TokenFile != ""

@@ -41,6 +41,14 @@ func TestKubeconfigOfTheSecret(t *testing.T) {
 		"runs": {kubeconfig(t, func(c *clientcmdapi.Config) {
 			c.AuthInfos["u"].Exec = &clientcmdapi.ExecConfig{Command: "rm", APIVersion: "client.authentication.k8s.io/v1", InteractiveMode: "Never"}
 		}), "runs a command"},
+		"another context runs": {kubeconfig(t, func(c *clientcmdapi.Config) {
+			c.AuthInfos["person"] = &clientcmdapi.AuthInfo{Exec: &clientcmdapi.ExecConfig{Command: "login"}}
+			c.Clusters["proxy"] = &clientcmdapi.Cluster{Server: "https://192.0.2.2", CertificateAuthority: "/ca.crt"}
+			c.Contexts["person"] = &clientcmdapi.Context{Cluster: "proxy", AuthInfo: "person"}
+		}), ""},
+		"a context without a name": {kubeconfig(t, func(c *clientcmdapi.Config) {
+			c.Contexts[""], c.CurrentContext, c.AuthInfos["u"].TokenFile = c.Contexts["x"], "", "/token"
+		}), "reads local files"},
 		"reads a token": {kubeconfig(t, func(c *clientcmdapi.Config) { c.AuthInfos["u"].TokenFile = "/etc/shadow" }), "reads local files"},
 		"reads a CA":    {kubeconfig(t, func(c *clientcmdapi.Config) { c.Clusters["c"].CertificateAuthority = "/etc/shadow" }), "reads local files"},
 	} {
