@@ -36,6 +36,8 @@ type account struct {
 	namespace string
 	used      int64
 	closed    bool
+	// whole is the account of which this one is a part, nil for none. A part has no allowance of its own.
+	whole *account
 }
 
 type accountKey struct{}
@@ -45,6 +47,16 @@ type accountKey struct{}
 func WithAccount(ctx context.Context, namespace string) (_ context.Context, done func()) {
 	a := &account{namespace: namespace}
 	return context.WithValue(ctx, accountKey{}, a), func() { replies.close(a) }
+}
+
+// withPart is WithAccount for replies that are needed for a shorter time than the account of the context.
+func withPart(ctx context.Context) (_ context.Context, done func()) {
+	whole := accountOf(ctx)
+	if whole == nil {
+		return ctx, func() {}
+	}
+	part := &account{whole: whole}
+	return context.WithValue(ctx, accountKey{}, part), func() { replies.close(part) }
 }
 
 func accountOf(ctx context.Context) *account {
@@ -63,6 +75,13 @@ func (b *budget) charge(a *account, bytes int64) error {
 func (b *budget) change(a *account, bytes int64) error {
 	if a.closed {
 		return nil
+	}
+	if a.whole != nil {
+		err := b.change(a.whole, bytes)
+		if err == nil {
+			a.used += bytes
+		}
+		return err
 	}
 	more := max(a.used+bytes-allowance, 0) - max(a.used-allowance, 0)
 	switch share := b.share(); {

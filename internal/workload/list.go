@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// pageSize is the number of objects in one reply.
-	pageSize = 250
+	// PageSize is the number of objects in one reply.
+	PageSize = 250
 	// mostPages ends a list without an end. That is 150,000 objects: the pods of the largest cluster that Kubernetes supports.
 	mostPages = 600
 )
@@ -32,7 +32,7 @@ func List[T any, P item[T]](ctx context.Context, c client.Reader, empty client.O
 	next := ""
 	for range mostPages {
 		page := empty.DeepCopyObject().(client.ObjectList)
-		kept, err := listPage(ctx, c, page, keep, append(slices.Clone(options), client.Limit(pageSize), client.Continue(next)))
+		kept, err := listPage(ctx, c, page, keep, append(slices.Clone(options), client.Limit(PageSize), client.Continue(next)))
 		if err == nil {
 			err = chargeKept[T, P](ctx, kept)
 		}
@@ -45,17 +45,14 @@ func List[T any, P item[T]](ctx context.Context, c client.Reader, empty client.O
 			return out, nil
 		}
 	}
-	return nil, Refuse("Drover refuses a list of the workload cluster with more than %d objects", mostPages*pageSize)
+	return nil, Refuse("Drover refuses a list of the workload cluster with more than %d objects", mostPages*PageSize)
 }
 
 func listPage[T any, P item[T]](ctx context.Context, c client.Reader, page client.ObjectList, keep func(P) bool, options []client.ListOption) (kept []T, err error) {
 	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
-	if a := accountOf(ctx); a != nil {
-		var done func()
-		ctx, done = WithAccount(ctx, a.namespace)
-		defer done()
-	}
+	ctx, done := withPart(ctx)
+	defer done()
 	if err := c.List(ctx, page, options...); err != nil {
 		return nil, err
 	}

@@ -263,6 +263,26 @@ func TestOneNamespaceCannotUseUpTheBudget(t *testing.T) {
 	g.Expect(b.byNamespace).To(BeEmpty())
 }
 
+func TestPagesShareOneAllowance(t *testing.T) {
+	g := NewWithT(t)
+	ctx, done := WithAccount(t.Context(), t.Name())
+	defer done()
+	drawn := func() int64 {
+		replies.mu.Lock()
+		defer replies.mu.Unlock()
+		return replies.byNamespace[t.Name()]
+	}
+	first, endFirst := withPart(ctx)
+	second, endSecond := withPart(ctx)
+	g.Expect(replies.charge(accountOf(first), allowance)).To(Succeed())
+	g.Expect(replies.charge(accountOf(second), allowance)).To(Succeed())
+	g.Expect(drawn()).To(BeEquivalentTo(allowance))
+	endFirst()
+	g.Expect(drawn()).To(BeZero())
+	endSecond()
+	g.Expect(accountOf(ctx).used).To(BeZero())
+}
+
 func TestOnlyTheKindsInUseAreDiscovered(t *testing.T) {
 	g := NewWithT(t)
 	var paths []string

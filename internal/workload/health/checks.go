@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"golang.org/x/sync/semaphore"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -20,15 +21,21 @@ import (
 	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
-// mostObjects is the maximum number of objects that one check selects.
-const mostObjects = 50
+const (
+	// mostObjects is the maximum number of objects that one check selects.
+	mostObjects = 50
+	// podsAtOnce is the number of pods that are requested at the same time. Until a page is decoded, its pods are
+	// complete, and the first pages of a dozen DaemonSets would exceed the limit for replies.
+	podsAtOnce = 3 * workload.PageSize
+)
 
 // Read returns the checks that are not known to hold, and the restarts in the pods of all checks.
 func Read(ctx context.Context, c client.Reader, checks []controlplanev1.HealthCheck) ([]model.FailingCheck, Restarts) {
 	ctx, cancel := workload.ForCalls(ctx, 3)
 	defer cancel()
 	objects, unread := make([][]object, len(checks)), make([]string, len(checks))
-	inParallel(len(checks), func(i int) { objects[i], unread[i] = read(ctx, c, checks[i]) })
+	requested := semaphore.NewWeighted(podsAtOnce)
+	inParallel(len(checks), func(i int) { objects[i], unread[i] = read(ctx, c, checks[i], requested) })
 	var restarts Restarts
 	names := sets.New[string]()
 	for _, o := range slices.Concat(objects...) {
@@ -82,13 +89,13 @@ func judge(objects []object, check controlplanev1.HealthCheck, nodes readyNodes)
 }
 
 // read returns the objects of a check with their pods, or else why they are not known.
-func read(ctx context.Context, c client.Reader, check controlplanev1.HealthCheck) ([]object, string) {
+func read(ctx context.Context, c client.Reader, check controlplanev1.HealthCheck, requested *semaphore.Weighted) ([]object, string) {
 	items, unread := selected(ctx, c, check)
 	objects, errs := make([]object, len(items)), make([]error, len(items))
 	inParallel(len(items), func(i int) {
 		objects[i].Unstructured = &items[i]
 		if check.SelectsPodOwners() {
-			errs[i] = objects[i].readPods(ctx, c)
+			errs[i] = objects[i].readPods(ctx, c, requested)
 		}
 	})
 	for i, err := range errs {
@@ -136,11 +143,16 @@ func selected(ctx context.Context, c client.Reader, check controlplanev1.HealthC
 	}
 }
 
-func (o *object) readPods(ctx context.Context, c client.Reader) error {
+func (o *object) readPods(ctx context.Context, c client.Reader, requested *semaphore.Weighted) error {
 	owner, err := podowner.Of(o.Unstructured)
 	if err != nil {
 		return err
 	}
+	expected := int64(min(max(owner.Desired, 1), workload.PageSize))
+	if err := requested.Acquire(ctx, expected); err != nil {
+		return err
+	}
+	defer requested.Release(expected)
 	pods, err := podowner.Pods(ctx, c, owner.Namespace, owner.Selector)
 	o.pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool { return !owner.Owns(&pod) })
 	o.owner = owner.WithPods(o.pods)

@@ -17,7 +17,10 @@ func Pods(ctx context.Context, c client.Reader, namespace string, labels *metav1
 	if err != nil {
 		return nil, err
 	}
-	return workload.List(ctx, c, &corev1.PodList{}, keepHealth, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
+	// Many of these lists wait for the rate limit of one client, which would use up the time for a single request.
+	timeouts := workload.TimeoutsOf(ctx)
+	timeouts.Call = workload.LongestObservation
+	return workload.List(workload.WithTimeouts(ctx, timeouts), c, &corev1.PodList{}, keepHealth, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
 }
 
 func keepHealth(pod *corev1.Pod) bool {
