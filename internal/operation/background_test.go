@@ -185,6 +185,23 @@ func TestSilentBucketHoldsNoWorker(t *testing.T) {
 	t.Logf("%d requests to the silent bucket have ended meanwhile", ended.Load())
 }
 
+func TestEndlessListingRefusesARestoreBeforeItsDownload(t *testing.T) {
+	w := team(t)
+	var downloads atomic.Int32
+	w.s3.Intercept(func(reply http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, snapshotFile) {
+			downloads.Add(1)
+		}
+		if !r.URL.Query().Has("list-type") {
+			return false
+		}
+		_, _ = fmt.Fprint(reply, "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken></ListBucketResult>")
+		return true
+	})
+	w.await(w.restore("back", false), controlplanev1.VerificationFailedReason, "more than 500 pages")
+	w.Expect(downloads.Load()).To(BeZero())
+}
+
 // The limit is 64 MiB.
 func TestScratchLimit(t *testing.T) {
 	need.Time(t)

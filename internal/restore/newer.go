@@ -17,6 +17,17 @@ import (
 	"github.com/drover-project/drover/internal/snapshot/storage"
 )
 
+// refuseCrowdedFolder returns the error that findNewer would return only after hours of transfers.
+func refuseCrowdedFolder(ctx context.Context, b storage.Store) error {
+	if _, isBucket := b.(*bucket.Bucket); !isBucket {
+		return nil
+	}
+	if _, err := b.List(ctx, ""); errors.Is(err, bucket.ErrLimit) {
+		return fmt.Errorf("failed to look for newer snapshots: %w", err)
+	}
+	return nil
+}
+
 // findNewer returns the snapshot that has newer data than those of a record, empty for none.
 func (v *Verifier) findNewer(ctx context.Context, s *scope.Scope, b storage.Store, rec *record.Record, facts file.Facts) (string, error) {
 	listed, err := b.List(ctx, "")

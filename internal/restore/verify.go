@@ -61,6 +61,9 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request)
 	if err != nil {
 		return nil, err
 	}
+	if err := refuseCrowdedFolder(ctx, b); err != nil {
+		return nil, err
+	}
 	// Several management clusters may use the same folder.
 	unique := sha256.Sum256([]byte(q.Object.GetUID()))
 	rec := &record.Record{Source: q.Source, Request: q.Object.GetUID(), Phase: record.Verified}

@@ -145,7 +145,7 @@ func TestVolumeStaysAboveTheThresholdsOfKubelets(t *testing.T) {
 			for range spare {
 				g.Expect(j.write(1)).To(gomega.Succeed())
 			}
-			g.Expect(j.write(1)).To(gomega.MatchError(gomega.And(gomega.ContainSubstring("--scratch-dir"), gomega.HaveSuffix("can spare %d MiB", spare))))
+			g.Expect(j.write(1)).To(gomega.MatchError(gomega.And(gomega.ContainSubstring("--scratch-dir"), gomega.ContainSubstring("can spare %d MiB;", spare))))
 		})
 	}
 }

@@ -82,7 +82,8 @@ func (t *Ticket) admit(ctx context.Context, capacity int64) error {
 	case t.need > q.limit():
 		return fmt.Errorf("%w: they need at least %d MiB, and --scratch-limit allows %d MiB", ErrNoSpace, mebibytes(t.need), q.limit()>>20)
 	case t.need > capacity:
-		return fmt.Errorf("%w: they need at least %d MiB, and the volume of --scratch-dir can spare %d MiB", ErrNoSpace, mebibytes(t.need), capacity>>20)
+		return fmt.Errorf("%w: they need at least %d MiB, and the volume of --scratch-dir can spare %d MiB; free space there, or mount a larger volume",
+			ErrNoSpace, mebibytes(t.need), capacity>>20)
 	case t.need+q.keptFrom(t) > capacity:
 		t.displace()
 		return errDisplaced
