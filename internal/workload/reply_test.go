@@ -183,6 +183,17 @@ func TestTheLargestClusterIsRead(t *testing.T) {
 	NewWithT(t).Expect(len(workers)).To(Equal(nodes))
 }
 
+func TestThePodsOfManyNodesDoNotAddUp(t *testing.T) {
+	pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "agent", Annotations: map[string]string{"a": strings.Repeat("x", 1<<20)}}}
+	pod.Spec.HostNetwork, pod.Status.Phase = true, corev1.PodRunning
+	c, ctx := limitedCluster(t, fixed(runtime.ContentTypeProtobuf, encode(t, runtime.ContentTypeProtobuf, &corev1.PodList{Items: []corev1.Pod{pod, {}}})))
+	g := NewWithT(t)
+	for range 10 {
+		g.Expect(c.HostNetworkPods(ctx, "worker")).To(ConsistOf(client.ObjectKeyFromObject(&pod)))
+	}
+	g.Expect(accountOf(ctx).used).To(BeNumerically("<", 1<<20))
+}
+
 func TestAListWithoutAnEndIsRefused(t *testing.T) {
 	need.Time(t)
 	for want, items := range map[string][]corev1.Node{

@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -44,20 +45,21 @@ func (c *Cluster) Workers(ctx context.Context) ([]corev1.Node, error) {
 // HostNetworkPods returns the running pods in the network of a Node's host, those of the system first. A port-forward to
 // such a pod reaches the ports of the host.
 func (c *Cluster) HostNetworkPods(ctx context.Context, node string) ([]client.ObjectKey, error) {
-	ctx, cancel := ForCalls(ctx, 1)
-	defer cancel()
-	list := &corev1.PodList{}
-	if err := c.client.List(ctx, list, client.MatchingFields{"spec.nodeName": node}); err != nil {
+	// One upkeep asks for many Nodes, so only the names stay in its account.
+	pods, err := List(ctx, c.client, &corev1.PodList{}, func(pod *corev1.Pod) bool {
+		reachesHost := pod.Spec.HostNetwork && pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp.IsZero()
+		*pod = corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}}
+		return reachesHost
+	}, client.MatchingFields{"spec.nodeName": node})
+	if err != nil {
 		return nil, fmt.Errorf("failed to list the pods on Node %s: %w", node, err)
 	}
 	var system, others []client.ObjectKey
-	for i := range list.Items {
-		switch pod := &list.Items[i]; {
-		case !pod.Spec.HostNetwork, pod.Status.Phase != corev1.PodRunning, !pod.DeletionTimestamp.IsZero():
-		case pod.Namespace == SystemNamespace:
-			system = append(system, client.ObjectKeyFromObject(pod))
-		default:
-			others = append(others, client.ObjectKeyFromObject(pod))
+	for i := range pods {
+		if key := client.ObjectKeyFromObject(&pods[i]); key.Namespace == SystemNamespace {
+			system = append(system, key)
+		} else {
+			others = append(others, key)
 		}
 	}
 	return append(system, others...), nil
