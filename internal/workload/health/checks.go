@@ -25,8 +25,9 @@ const (
 	// mostObjects is the maximum number of objects that one check selects.
 	mostObjects = 50
 	// podsAtOnce is the number of pods that are requested at the same time. Until a page is decoded, its pods are
-	// complete, and the first pages of a dozen DaemonSets would exceed the limit for replies.
-	podsAtOnce = 3 * workload.PageSize
+	// complete, and the first pages of 30 DaemonSets would exceed the limit for replies.
+	// With a much lower number, a far cluster runs out of time.
+	podsAtOnce = 8 * workload.PageSize
 )
 
 // Read returns the checks that are not known to hold, and the restarts in the pods of all checks.

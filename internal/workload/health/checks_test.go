@@ -58,9 +58,9 @@ func TestManySmallWorkloadsPassTheRateLimitOfTheManager(t *testing.T) {
 func TestLargeWorkloadsTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var running atomic.Int32
-		readDaemonSets(t, 20, 5000, func(context.Context) error {
+		readDaemonSets(t, 50, 5000, func(context.Context) error {
 			defer running.Add(-1)
-			if n := running.Add(1); n > 3 {
+			if n := running.Add(1); n > 8 {
 				return fmt.Errorf("%d full pages at the same time", n)
 			}
 			<-time.After(time.Second)
