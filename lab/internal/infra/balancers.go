@@ -122,7 +122,6 @@ func (c *Cloud) followNodes(key types.NamespacedName, kubeconfig []byte) error {
 	// The result of the old watch applies until the new watch has listed all Nodes.
 	var before excluded
 	if e.nodes != nil {
-		e.nodes.stop()
 		before = e.nodes.excluded()
 	}
 	watch, err := startNodeWatch(kubeconfig, e.balancer, before, func() {
@@ -132,6 +131,9 @@ func (c *Cloud) followNodes(key types.NamespacedName, kubeconfig []byte) error {
 	})
 	if err != nil {
 		return fmt.Errorf("watch the Nodes of Cluster %s: %w", e.cluster, err)
+	}
+	if e.nodes != nil {
+		e.nodes.stop()
 	}
 	e.nodes = watch
 	return nil

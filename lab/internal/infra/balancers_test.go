@@ -94,3 +94,16 @@ func TestCheckOnlyPortSendsNoRequestAndReadsNoLabels(t *testing.T) {
 	defer provider.mu.Unlock()
 	g.Expect(provider.balancers[key].nodes).To(BeNil())
 }
+
+func TestAnInvalidKubeconfigLeavesTheWatchOfNodes(t *testing.T) {
+	g, s := NewWithT(t), newSampleBehind(t, labv1.LoadBalancer{})
+	g.Eventually(get(t, s.labCluster), patience).Should(HaveField("Status.Initialization.Provisioned", HaveValue(BeTrue())))
+	key := client.ObjectKeyFromObject(s.labCluster)
+	g.Expect(provider.followNodes(key, kubeconfig)).To(Succeed())
+	for range 2 {
+		g.Expect(provider.followNodes(key, []byte("invalid"))).NotTo(Succeed())
+	}
+	provider.mu.Lock()
+	defer provider.mu.Unlock()
+	g.Expect(provider.balancers[key].nodes.end).NotTo(BeClosed())
+}
