@@ -48,6 +48,11 @@ func (j *judge) ofContact() []concern {
 	return []concern{j.forContact(c)}
 }
 
+// IsRefusal reports whether the Message is why Drover does not accept the kubeconfig or a reply.
+func (v Verdict) IsRefusal() bool {
+	return v.Cause == model.CauseUnreachable && v.Rule == plan.RequireHealthyControlPlane && slices.Contains(v.Remedies, model.RemedyCorrectBlocker)
+}
+
 // ofRefusal returns the kubeconfig or the reply that Drover does not accept. Unlike an outage, that needs no patience.
 func (j *judge) ofRefusal() []concern {
 	isDeleted := j.s.ControlPlane.Deleting || j.s.Cluster.Deleting

@@ -94,6 +94,11 @@ func newConfig(raw *clientcmdapi.Config) (*rest.Config, error) {
 	if err != nil {
 		return nil, errors.New("the kubeconfig is incomplete: cluster, user or context is missing")
 	}
+	_, invalidTLS := rest.TLSConfigFor(config)
+	_, _, invalidServer := rest.DefaultServerUrlFor(config)
+	if invalidTLS != nil || invalidServer != nil {
+		return nil, errors.New("a certificate, a key or the address of the server is invalid")
+	}
 	return config, nil
 }
 

@@ -49,8 +49,12 @@ func TestKubeconfigOfTheSecret(t *testing.T) {
 		"a context without a name": {kubeconfig(t, func(c *clientcmdapi.Config) {
 			c.Contexts[""], c.CurrentContext, c.AuthInfos["u"].TokenFile = c.Contexts["x"], "", "/token"
 		}), "reads local files"},
-		"reads a token": {kubeconfig(t, func(c *clientcmdapi.Config) { c.AuthInfos["u"].TokenFile = "/etc/shadow" }), "reads local files"},
-		"reads a CA":    {kubeconfig(t, func(c *clientcmdapi.Config) { c.Clusters["c"].CertificateAuthority = "/etc/shadow" }), "reads local files"},
+		"invalid key": {kubeconfig(t, func(c *clientcmdapi.Config) {
+			c.AuthInfos["u"].ClientCertificateData, c.AuthInfos["u"].ClientKeyData = []byte("secret"), []byte("secret")
+		}), "Drover refuses Secret c-kubeconfig: a certificate, a key or the address"},
+		"invalid address": {kubeconfig(t, func(c *clientcmdapi.Config) { c.Clusters["c"].Server = "a b/c" }), "the address of the server is invalid"},
+		"reads a token":   {kubeconfig(t, func(c *clientcmdapi.Config) { c.AuthInfos["u"].TokenFile = "/etc/shadow" }), "reads local files"},
+		"reads a CA":      {kubeconfig(t, func(c *clientcmdapi.Config) { c.Clusters["c"].CertificateAuthority = "/etc/shadow" }), "reads local files"},
 	} {
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "c-kubeconfig"}, Data: map[string][]byte{"value": c.text}}
 		adjusted := false

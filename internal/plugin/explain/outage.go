@@ -32,8 +32,8 @@ func (e *Explanation) leadWithOutage(in Input) {
 	case len(alarms) > 0:
 		e.block("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
 			"remove the cause and disarm the alarm ("+model.Manual+"operate/quorum-lost.md#etcd-has-an-alarm)")
-	case s.Cluster.Refusal != "" && !s.WorkloadObserved():
-		e.block(s.Cluster.Refusal, model.RunbookUnreachable, "Drover continues when the cause is corrected",
+	case in.refusal() != "":
+		e.block(in.refusal(), model.RunbookUnreachable, "Drover continues when the cause is corrected",
 			"correct the kubeconfig, or what the cluster replies ("+model.RunbookUnreachable+"#a-refused-kubeconfig)")
 	case (in.Forbidden || len(in.Denied) > 0) && !in.Reported.AvailableUnknown:
 		// Only a permission is missing.
@@ -46,6 +46,18 @@ func (e *Explanation) leadWithOutage(in Input) {
 		e.Doing = "the quorum of etcd is unknown"
 		e.adviseOnContact()
 	}
+}
+
+// refusal returns what Drover does not accept, empty for nothing. Only the manager limits replies, and a viewer can't
+// read the kubeconfig.
+func (in Input) refusal() string {
+	if s := in.Observation; s.Cluster.Refusal != "" && !s.WorkloadObserved() {
+		return s.Cluster.Refusal
+	}
+	if v := in.Reported.Verdict; v != nil && v.IsRefusal() {
+		return v.Message
+	}
+	return ""
 }
 
 // adviseOnContact replaces the advice of a rule that waits only for an answer. That advice may be to delete a Machine.

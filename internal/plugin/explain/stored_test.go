@@ -59,6 +59,16 @@ func TestAViewerSeesNoOutageInAHealthyLife(t *testing.T) {
 	})
 }
 
+func TestAViewerSeesARefusal(t *testing.T) {
+	p := reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a", "cp-b", "cp-c")
+	p.Report()
+	p.Disconnect()
+	p.Cluster.Refusal = "Drover refuses Secret prod-kubeconfig"
+	p.After(time.Minute)
+	p.Cluster.Refusal = ""
+	NewWithT(t).Expect(withoutSecrets(p).Text()).To(HavePrefix("Needs you: Drover refuses Secret prod-kubeconfig"))
+}
+
 func TestAViewerAwaitsTheReportOnANewSpec(t *testing.T) {
 	g := NewWithT(t)
 	p := reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a", "cp-b", "cp-c")

@@ -79,7 +79,7 @@ func (m *Monitor) open(ctx context.Context, cluster client.ObjectKey) (*connecti
 func dial(ctx context.Context, config *rest.Config) (*connection, error) {
 	objects, err := workload.NewClient(config)
 	if err != nil {
-		return nil, workload.Refusal("Drover refuses the kubeconfig: a certificate, a key or the address of the server is invalid")
+		return nil, err
 	}
 	core, err := corev1client.NewForConfig(config)
 	if err != nil {
