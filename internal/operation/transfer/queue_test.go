@@ -150,6 +150,13 @@ func TestVolumeStaysAboveTheThresholdsOfKubelets(t *testing.T) {
 	}
 }
 
+func TestUsualDataFitJustAboveAThreshold(t *testing.T) {
+	for size, want := range map[int64]int64{1000 << 30: 4 << 30, 100 << 30: 1536 << 20} {
+		q := &Queue{volume: func() (int64, int64) { return size*15/100 + 1, size }}
+		gomega.NewWithT(t).Expect(q.capacity()).To(gomega.Equal(want))
+	}
+}
+
 func TestProcesses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, q := gomega.NewWithT(t), queue(t)

@@ -181,8 +181,12 @@ func (q *Queue) limit() int64 { return cmp.Or(q.Limit, DefaultLimit) }
 // the node, and that of RKE2 and k3s.
 var evictionThresholds = []int64{15, 10, 5}
 
-// capacity returns the bytes that all tickets may have together. They never take the volume below a threshold. If the
-// volume is below one without them, its kubelet does not use that threshold.
+// usualNeed is about the size of a large image, which a kubelet must cope with anyway. Nodes often stay just above the
+// first threshold, because kubelets delete unused images only there.
+const usualNeed int64 = 4 << 30
+
+// capacity returns the bytes that all tickets may have together. Beyond the usual need, they never take the volume below
+// a threshold. If the volume is below one without them, its kubelet does not use that threshold.
 func (q *Queue) capacity() int64 {
 	free, size := Volume(cmp.Or(q.Dir, os.TempDir()))
 	if q.volume != nil {
@@ -196,7 +200,7 @@ func (q *Queue) capacity() int64 {
 	}
 	for _, percent := range evictionThresholds {
 		if reserve := size / 100 * percent; free > reserve {
-			return min(q.limit(), free-reserve)
+			return min(q.limit(), max(free-reserve, min(usualNeed, free/10)))
 		}
 	}
 	return min(q.limit(), free)
