@@ -22,7 +22,7 @@ export KUBEBUILDER_ASSETS := $(BIN)/envtest
 # A busy computer needs more than the 20 seconds that envtest allows an API server, and the one second of Gomega.
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT := 5m
 export GOMEGA_DEFAULT_EVENTUALLY_TIMEOUT := 3m
-# Tests that need a missing program are skipped and listed in this file (see test/need). The name is new for each run,
+# Tests that need a missing program are skipped and listed in this file (see test/support/need). The name is new for each run,
 # because `go test` would otherwise use cached results and list nothing.
 export DROVER_TEST_SKIPPED := $(BIN)/skipped-$(shell date +%s)
 LIST_SKIPPED = [ ! -s $(DROVER_TEST_SKIPPED) ] || { echo; echo "NOT TESTED on this host:"; sort -u $(DROVER_TEST_SKIPPED); }

@@ -6,7 +6,7 @@ list=$1
 shift
 
 # Packages whose TestMain starts an API server are not even compiled, and neither are the tests of the whole product.
-quick_in_test='^test/(architecture|manual|need|pages|api/compat|sim/.*)$'
+quick_in_test='^test/(architecture|manual|support/need|support/pages|api/compat|sim/.*)$'
 quick=()
 whole=()
 directories=$(find api cmd internal test -name node_modules -prune -o -name '*_test.go' -printf '%h\n' | sort -u)

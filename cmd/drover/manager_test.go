@@ -16,8 +16,8 @@ import (
 
 	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/trace"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 // asManager in the environment makes this test program the manager.

@@ -29,8 +29,8 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload/supervisor"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 const nextMinor = "v1.37.1+rke2r1"

@@ -30,8 +30,8 @@ import (
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 func TestCheckRefusesBadInput(t *testing.T) {

@@ -23,8 +23,8 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/inspect"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // command runs the program as from a shell.

@@ -26,10 +26,10 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 const (

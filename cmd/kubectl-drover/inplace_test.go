@@ -24,7 +24,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/plugin/manifest"
 	"github.com/drover-project/drover/internal/restart"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 const manifestHead = "apiVersion: controlplane.cluster.x-k8s.io/v1beta2\nkind: RKE2ControlPlane\nmetadata: {name: cp}\n"

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 // laterFields are the fields that a later release of CAPRKE2 adds to agentConfig.

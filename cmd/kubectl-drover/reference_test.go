@@ -11,7 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 	"github.com/spf13/cobra"
 
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // TestReference generates docs/reference/commands.md with -rewrite, and compares the page otherwise.

@@ -23,9 +23,9 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation/progress"
 	"github.com/drover-project/drover/internal/plugin/inspect"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 func TestSubjectsOfRotate(t *testing.T) {

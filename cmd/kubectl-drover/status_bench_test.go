@@ -11,7 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 // BenchmarkStatus runs the built program against a real API server with 1,000 clusters.

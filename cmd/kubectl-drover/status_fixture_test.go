@@ -23,8 +23,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 // settledPlane returns the control plane of a healthy Cluster with all of its status.

@@ -20,9 +20,9 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/plugin/rollout"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 // upgraded is a cluster for which a test plays the manager and Cluster API.

@@ -17,8 +17,8 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 // blamesCluster matches what a user without permissions must not read about a healthy cluster.

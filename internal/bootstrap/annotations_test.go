@@ -18,7 +18,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestWorkerAnnotatesItsNode runs that step of a worker's script, with a kubelet's rights, against an API server that

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 // running is a world whose cluster can be joined.

@@ -25,8 +25,8 @@ import (
 	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // The Actor needs three reads without a cache to find a change.

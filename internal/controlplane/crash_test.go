@@ -12,7 +12,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 // A failed action leaves a reason, and the next attempt starts clean.

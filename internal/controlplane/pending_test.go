@@ -10,7 +10,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 type neverProbed struct{}

@@ -9,7 +9,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // sequence shows the next Observation at each observation, and accepts every action.

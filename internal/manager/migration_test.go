@@ -18,8 +18,8 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/conversiontest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/conversiontest"
 )
 
 // Objects that another provider stored as v1beta1 are stored as v1beta2 after its CRDs were replaced by ours.

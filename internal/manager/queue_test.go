@@ -15,7 +15,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/drover-project/drover/internal/controlplane/observe"
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 func TestOnlySeveralFleetsNeedToReadNamespaces(t *testing.T) {

@@ -19,9 +19,9 @@ import (
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/buckettest"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/buckettest"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 const snapshotFile = "etcd-snapshot-n0-1765950000"

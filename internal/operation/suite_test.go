@@ -21,7 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/snapshot"
 	"github.com/drover-project/drover/internal/snapshot/storage"
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 const filter = "ours"

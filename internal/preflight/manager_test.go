@@ -17,8 +17,8 @@ import (
 
 	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/preflight"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 func TestAPausedObjectGetsNoWrite(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/preflight"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 // rollout is a MachineDeployment whose worker "waiting" waits for a window. The old MachineSet has the workers "failed"

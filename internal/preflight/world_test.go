@@ -35,8 +35,8 @@ import (
 	"github.com/drover-project/drover/internal/management/eventseries"
 	"github.com/drover-project/drover/internal/management/written"
 	"github.com/drover-project/drover/internal/preflight"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // cloudInitProgram reads documents with cloud-init's own code: template engine, YAML parser and decoder of files. The

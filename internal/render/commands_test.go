@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // posixPieces and bashPieces are complete statements that show their effect in the output.

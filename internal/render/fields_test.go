@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestEveryFieldReachesTheNode sets each field of the API separately for each role. The changed keys and files must be

@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // The machines in these tests are folders with the files of a config. Each boot runs the unit like systemd, inside the

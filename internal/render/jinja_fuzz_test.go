@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // jinjaProgram renders one template for each line, with the options of cloud-init. The sandbox is for fuzzed text that

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/drover-project/drover/test/loopback"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/loopback"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // joiningPath is the file with the server at which RKE2 joins.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"testing"
 
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 func TestFirstNodeNameIsPinned(t *testing.T) {

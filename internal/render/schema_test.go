@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestCloudInitSchema validates the documents with cloud-init. cloud-init does not validate templates, so the template

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestShellState changes the user's shell in every way at once. Drover's steps neither notice nor undo the changes.

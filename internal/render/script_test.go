@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // The script runs under each shell, with replaced programs and its own /run, /opt, /var/lib, /etc and

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // These tests check the guarantees of bootstrap data for every role, in both formats, with an installation from the

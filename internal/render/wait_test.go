@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // The commands of these tests run the script, and then act as the infrastructure provider or as an operator. Time passes

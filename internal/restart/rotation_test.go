@@ -23,7 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 const newToken = "the-new-token"

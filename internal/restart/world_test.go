@@ -23,8 +23,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // api is the workload cluster. Evictions and admission need a real API server.

@@ -11,8 +11,8 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/plugin/export"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 // Another namespace stands for the new management cluster. The snapshot is from before a rotation of the token.

@@ -23,9 +23,9 @@ import (
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 const (

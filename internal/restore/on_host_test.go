@@ -21,7 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/supervisor"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // hosts are the hosts by namespace.

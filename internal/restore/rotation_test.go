@@ -18,7 +18,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/kstatus"
+	"github.com/drover-project/drover/test/support/kstatus"
 )
 
 const (

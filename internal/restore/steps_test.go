@@ -27,9 +27,9 @@ import (
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/storage"
-	"github.com/drover-project/drover/test/buckettest"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/buckettest"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 // fixture is a control plane with one server, and a verified and confirmed restore.

@@ -24,11 +24,11 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/buckettest"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/kstatus"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/buckettest"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/kstatus"
 )
 
 const (

@@ -37,7 +37,7 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/supervisor"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 const firstToken = "first-" + hidden

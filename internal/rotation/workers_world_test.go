@@ -31,8 +31,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // workerWorld is an adopted cluster in the step Workers. The test plays the planner and the hosts.

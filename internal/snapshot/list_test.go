@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/input/filename"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 // Ordinary manifests have neither a label nor an owner, and arrive in any order.

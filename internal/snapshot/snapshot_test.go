@@ -21,8 +21,8 @@ import (
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/connect"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/kstatus"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/kstatus"
 )
 
 // identity returns RKE2's bootstrap data of a cluster (package file).

@@ -32,9 +32,9 @@ import (
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload/connect"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/buckettest"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/buckettest"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 const token = "token"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/trace"
-	"github.com/drover-project/drover/test/need"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/need"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // The trace has a wait of 7 seconds, and an action whose second line has no observation.

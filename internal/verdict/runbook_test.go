@@ -14,7 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/verdict"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 const operate = "https://github.com/drover-project/drover/blob/main/docs/operate/"

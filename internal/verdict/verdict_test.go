@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/verdict"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 // plane is a rollout of three servers. Each verdict goes through the status, as in the manager.

@@ -27,7 +27,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // limitedCluster returns a cluster as a manager has it, and a context without a deadline that a test could reach.

@@ -19,7 +19,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/capacity"
 	"github.com/drover-project/drover/lab/internal/scenario"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // binaries are what a scenario needs in bin/.

@@ -25,7 +25,7 @@ const module = "github.com/drover-project/drover/"
 var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "test/sim/storytest",
-	"internal/plan/worker", "test/sim/workers", "internal/wave", "test/sim/waves", "test/sim/reach",
+	"internal/plan/worker", "test/sim/workers", "internal/wave", "test/sim/waves", "test/support/reach",
 	"internal/plan/remediation", "test/sim/remediations", "internal/release", "internal/input/effective",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }

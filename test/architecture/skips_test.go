@@ -11,14 +11,14 @@ import (
 	"testing"
 )
 
-// `go test` prints "ok" for a skipped test. Only package test/need may skip, because make lists those tests.
+// `go test` prints "ok" for a skipped test. Only package test/support/need may skip, because make lists those tests.
 func TestNoTestSkipsSilently(t *testing.T) {
 	files := token.NewFileSet()
 	check := func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case path == filepath.Join("..", "..", "test", "need"), entry.Name() == "testdata":
+		case path == filepath.Join("..", "..", "test", "support", "need"), entry.Name() == "testdata":
 			return fs.SkipDir
 		case !strings.HasSuffix(path, ".go"):
 			return nil
@@ -30,7 +30,7 @@ func TestNoTestSkipsSilently(t *testing.T) {
 		ast.Inspect(file, func(n ast.Node) bool {
 			if call, ok := n.(*ast.CallExpr); ok {
 				if method, ok := call.Fun.(*ast.SelectorExpr); ok && slices.Contains([]string{"Skip", "Skipf", "SkipNow"}, method.Sel.Name) {
-					t.Errorf("%s: use package test/need instead of %s", files.Position(call.Pos()), method.Sel.Name)
+					t.Errorf("%s: use package test/support/need instead of %s", files.Position(call.Pos()), method.Sel.Name)
 				}
 			}
 			return true

@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/registry"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/registry"
 )
 
 // playDeploymentController reports each Deployment as rolled out, if its image does not have the tag "missing".

@@ -13,7 +13,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
-	"github.com/drover-project/drover/test/registry"
+	"github.com/drover-project/drover/test/support/registry"
 )
 
 func TestPush(t *testing.T) {

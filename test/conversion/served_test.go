@@ -23,8 +23,8 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/conversiontest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/conversiontest"
 )
 
 // start runs an API server that has this project's kinds and no others: above all none of an infrastructure provider.

@@ -21,8 +21,8 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/drover-project/drover/internal/manager"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 const (

@@ -28,8 +28,8 @@ import (
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/plugin/rollout"
 	"github.com/drover-project/drover/internal/verdict"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/installers"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/installers"
 )
 
 // fleet is a world whose cluster comes from Git, with the Kustomization of the page.

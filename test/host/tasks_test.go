@@ -12,7 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/workload/nodetask"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 const runtimeImage = "docker.io/rancher/rke2-runtime:v1.34.3-rke2r1"

@@ -19,10 +19,10 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/manager"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/loopback"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/loopback"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 var (

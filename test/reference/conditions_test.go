@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // kinds maps the files of api to the kind whose conditions they declare.

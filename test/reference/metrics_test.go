@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/buildinfo"
 	"github.com/drover-project/drover/internal/controlplane"
 	"github.com/drover-project/drover/internal/snapshot"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 var (

@@ -11,8 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/drover-project/drover/test/need"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/need"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // prometheusRule has the fields of monitoring.coreos.com/v1 that the release uses.

@@ -20,8 +20,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // helmUser follows the parts of install.md and upgrade-drover.md about Helm.

@@ -27,7 +27,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // installed is a plane with both providers and their running managers.

@@ -19,9 +19,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/drover-project/drover/test/loopback"
-	"github.com/drover-project/drover/test/need"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/loopback"
+	"github.com/drover-project/drover/test/support/need"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 const monitoringFile = "drover-monitoring.yaml"

@@ -18,8 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
-	"github.com/drover-project/drover/test/loopback"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/loopback"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // podMonitor has the fields of monitoring.coreos.com/v1 that scrapeConfig translates. Any other field fails the test.

@@ -15,8 +15,8 @@ import (
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // reader follows the pages on a site: with bash, kubectl, clusterctl and make, and with a new home directory.

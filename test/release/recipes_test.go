@@ -18,8 +18,8 @@ import (
 	. "github.com/onsi/gomega"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/drover-project/drover/test/installers"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/installers"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 const (

@@ -26,8 +26,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // pod is the manager of a Deployment. The program is the one that TestMain has built.

@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 // site is a management cluster that takes manifests as they are. The test plays what an API server lacks: the network

@@ -13,7 +13,7 @@ import (
 
 	"k8s.io/cri-streaming/pkg/streaming/portforward"
 
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 // kubelets simulates the kubelets of all servers. It forwards ports of etcd pods with

@@ -16,11 +16,11 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/etcdtest"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/etcdtest"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // managementCluster contains control planes whose servers have all joined.

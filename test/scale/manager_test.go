@@ -16,8 +16,8 @@ import (
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // manager is a running control-plane manager.

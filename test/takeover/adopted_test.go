@@ -13,7 +13,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/caprke2"
+	"github.com/drover-project/drover/test/support/caprke2"
 )
 
 // adopted is a cluster that CAPRKE2 created.

@@ -15,8 +15,8 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/caprke2"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/caprke2"
 )
 
 // grown is an adopted cluster with an additional server.

@@ -10,7 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 	utilyaml "sigs.k8s.io/cluster-api/util/yaml"
 
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // marker is a value that YAML leaves alone.

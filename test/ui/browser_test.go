@@ -14,8 +14,8 @@ import (
 	. "github.com/onsi/gomega"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestPage starts an API server for the tests in page.test.js.

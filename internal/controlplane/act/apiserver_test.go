@@ -22,9 +22,9 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // kube starts a real API server with the definitions of Cluster API, of this

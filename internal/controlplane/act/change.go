@@ -10,7 +10,7 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/util/errors"
 	"sigs.k8s.io/cluster-api/util/annotations"
 
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -65,9 +65,9 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 	case model.AnnounceRestart:
 		subject = restart.Server(s, act.Machine)
 		if prepared, _ := restart.RecordOf(subject.Machine); prepared.OnlyRestart || prepared.Restores() {
-			subject.Previous = revert.PreviousOfNew(s, act.Machine, a.Now())
+			subject.Previous = comparison.PreviousOfNew(s, act.Machine, a.Now())
 		} else {
-			subject.Previous = revert.Previous(s, act.Machine, a.Now())
+			subject.Previous = comparison.Previous(s, act.Machine, a.Now())
 		}
 		err = a.Changer.Announce(ctx, subject)
 	case model.DrainNode:

@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/act"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // crashing is a run in which the process dies right after its k-th write. A new

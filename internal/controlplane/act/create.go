@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -58,7 +58,7 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, observed mode
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
 	desired.RecordEndpoints(server.Machine, desired.EndpointsOf(s.Machines)...)
-	if previous := revert.PreviousOfNew(s, act.Like, a.Now()); previous != "" {
+	if previous := comparison.PreviousOfNew(s, act.Like, a.Now()); previous != "" {
 		server.Machine.Annotations[controlplanev1.PreviousConfigurationAnnotation] = previous
 	}
 	if prefix := desired.RecordedSnapshotPrefix(s.ControlPlane, s.Machines); prefix != "" {

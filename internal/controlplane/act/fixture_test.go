@@ -17,7 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // errCrash stands for the end of the process before a write.

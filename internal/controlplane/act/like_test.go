@@ -10,10 +10,10 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // withPendingUpgrade returns a control plane whose spec differs from its only server m0 in each part.
@@ -94,7 +94,7 @@ func TestARestartInPlaceRecordsWhatARevertReturnsTo(t *testing.T) {
 	m := f.machine("m0")
 	m.Annotations[controlplanev1.ChangeAnnotation] = `{"id":"a","step":"` + string(model.StepPrepare) + `"}`
 	f.Expect(f.Management.Update(t.Context(), m)).To(Succeed())
-	before := revert.From(f.Scope(), f.observe().Machines)
+	before := comparison.From(f.Scope(), f.observe().Machines)
 	f.Expect(before).NotTo(BeEmpty())
 	f.Expect(f.do(model.AnnounceRestart{Machine: "m0"})).To(Succeed())
 	f.Expect(f.machine("m0").Annotations).To(HaveKeyWithValue(controlplanev1.PreviousConfigurationAnnotation, before))

@@ -10,7 +10,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/workload/membership"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // roles returns a leader and two followers, each with its Machine.

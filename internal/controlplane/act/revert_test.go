@@ -8,7 +8,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 )
@@ -54,7 +54,7 @@ func (l *timeline) replace() {
 func (l *timeline) isFree() bool {
 	s := l.Scope()
 	var seen model.Observation
-	for _, c := range revert.Compare(s, func(*clusterv1.Machine) revert.Host { return revert.Host{} }, l.now).Servers {
+	for _, c := range comparison.Of(s, func(*clusterv1.Machine) comparison.Host { return comparison.Host{} }, l.now).Servers {
 		seen.Machines = append(seen.Machines, model.Machine{
 			Outdated: desired.Texts(c.Differences), OutdatedParts: c.Parts, Superseded: c.Superseded, Reverts: c.Reverts,
 		})

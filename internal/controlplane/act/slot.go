@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -23,10 +23,10 @@ func (a *Actor) takeSlot(ctx context.Context, s *scope.Scope, observed model.Obs
 	cp := s.ControlPlane.DeepCopy()
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, "true")
 	cp.Annotations[controlplanev1.RolloutChangeAnnotation] = rolloutlimit.ChangeOf(cp)
-	if from := revert.From(s, observed.Machines); from != "" {
+	if from := comparison.From(s, observed.Machines); from != "" {
 		cp.Annotations[controlplanev1.RolloutFromAnnotation] = from
 		delete(cp.Annotations, controlplanev1.RolloutEndedAtAnnotation)
-	} else if revert.RecentFrom(s, a.Now()) == "" {
+	} else if comparison.RecentFrom(s, a.Now()) == "" {
 		delete(cp.Annotations, controlplanev1.RolloutFromAnnotation)
 	}
 	return a.patchControlPlane(ctx, s, cp)
@@ -35,7 +35,7 @@ func (a *Actor) takeSlot(ctx context.Context, s *scope.Scope, observed model.Obs
 func (a *Actor) releaseSlot(ctx context.Context, s *scope.Scope, observed model.Observation) error {
 	cp := s.ControlPlane.DeepCopy()
 	hasEnded := metav1.HasAnnotation(cp.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation)
-	if !hasEnded && revert.From(s, observed.Machines) == "" {
+	if !hasEnded && comparison.From(s, observed.Machines) == "" {
 		metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, a.Now().UTC().Format(time.RFC3339))
 	}
 	delete(cp.Annotations, controlplanev1.RolloutPlaceAnnotation)

@@ -11,7 +11,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // Allocations count the comparisons: a change in place of a kubelet argument renders two configurations in each.

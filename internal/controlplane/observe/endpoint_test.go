@@ -18,9 +18,9 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/clustertest"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/clustertest"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // serveAt forwards port 6443 of a host to an API server, whose certificate does not contain the host.

@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -36,7 +36,7 @@ type healthyPeriod struct {
 }
 
 // health reads the health during a rollout, and while a later wave depends on it. An idle control plane costs no request.
-func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed model.Observation, compared revert.Comparison) healthReading {
+func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed model.Observation, compared comparison.Result) healthReading {
 	watched := o.Watched != nil && o.Watched(s.ControlPlane)
 	if !observed.NeedsRollout() && !watched && !desired.HasSlot(s.ControlPlane) {
 		return healthReading{}

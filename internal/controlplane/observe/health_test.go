@@ -12,11 +12,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/controlplane/observe"
-	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // timedPlane is a healthy control plane with one server and a clock.
@@ -132,7 +132,7 @@ func TestARolloutWithChecksHasASlotWithoutALimit(t *testing.T) {
 		BeforeRelease: time.Minute, BetweenServers: time.Minute, Timeout: 5 * time.Minute,
 	})))
 
-	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, revert.From(p.Scope, p.observe().Machines))
+	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, comparison.From(p.Scope, p.observe().Machines))
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, time.Now().Format(time.RFC3339))
 	p.complete()
 	p.ControlPlane.Spec.Version = clustertest.Version

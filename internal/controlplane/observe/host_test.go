@@ -13,7 +13,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // withoutNodeRef returns the scope of one server, whose Machine has not found its Node n0.

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -26,19 +26,19 @@ import (
 )
 
 // compare compares each server with the spec.
-func (o *Observer) compare(s *scope.Scope, w workloadView) revert.Comparison {
+func (o *Observer) compare(s *scope.Scope, w workloadView) comparison.Result {
 	// After a move to another management cluster, the status of a Machine names no Node for a while.
 	knowsNodes := w.problem == "" || !s.InitializedOnRecord()
-	return revert.Compare(s, func(m *clusterv1.Machine) revert.Host {
+	return comparison.Of(s, func(m *clusterv1.Machine) comparison.Host {
 		name := m.Status.NodeRef.Name
 		if node := membership.NodeOf(m, w.nodes); node != nil {
 			name = node.Name
 		}
-		return revert.Host{KubeletVersion: w.kubeletVersion(name), HasNotJoined: name == "" && knowsNodes}
+		return comparison.Host{KubeletVersion: w.kubeletVersion(name), HasNotJoined: name == "" && knowsNodes}
 	}, o.Now())
 }
 
-func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView, compared revert.Server) model.Machine {
+func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView, compared comparison.Server) model.Machine {
 	infra, hasInfra := s.Infrastructure[m.Name]
 	out := model.Machine{
 		Name:                m.Name,

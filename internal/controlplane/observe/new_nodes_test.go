@@ -16,8 +16,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/workload/membership"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // withDeletedVoter returns one server, and a voter m1 whose Machine was deleted before its host was reported.

@@ -8,11 +8,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
+	"github.com/drover-project/drover/internal/controlplane/comparison"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 type planeSpec = controlplanev1.RKE2ControlPlaneSpec
@@ -58,7 +58,7 @@ func (p *limitedPlane) complete() {
 func (p *limitedPlane) rollOut(change func(*planeSpec)) {
 	change(&p.ControlPlane.Spec)
 	NewWithT(p.t).Expect(p.slot()).To(Equal(model.SlotQueued), "the change")
-	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, revert.From(p.Scope, p.observe().Machines))
+	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, comparison.From(p.Scope, p.observe().Machines))
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, time.Now().Format(time.RFC3339))
 	p.complete()
 }
@@ -118,7 +118,7 @@ func TestRestartNeedsASlotAndKeepsTheRevert(t *testing.T) {
 	p.Machines["m0"].CreationTimestamp = metav1.Unix(1, 0)
 	p.ControlPlane.Spec.Rollout.After = metav1.Unix(2, 0)
 	g.Expect(p.slot()).To(Equal(model.SlotQueued))
-	g.Expect(revert.From(p.Scope, p.observe().Machines)).To(BeEmpty())
+	g.Expect(comparison.From(p.Scope, p.observe().Machines)).To(BeEmpty())
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutOrderAnnotation, controlplanev1.RolloutOrderUnlimited)
 	g.Expect(p.slot()).To(Equal(model.SlotNotNeeded))
 }

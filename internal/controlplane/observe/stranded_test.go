@@ -15,7 +15,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // addUnreachableWorker adds a worker that joined at a host, and whose Lease the API server last wrote at a time.

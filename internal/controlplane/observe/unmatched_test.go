@@ -13,7 +13,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // Servers that somebody runs by hand beside the Machines, with etcd only or

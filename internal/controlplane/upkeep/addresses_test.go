@@ -10,7 +10,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 func TestAddressOfTheNodeIsRecorded(t *testing.T) {

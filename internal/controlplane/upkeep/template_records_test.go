@@ -9,7 +9,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	"github.com/drover-project/drover/internal/management/desired"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 func TestOnlyMachinesOfATopologyRecordTheirCurrentTemplate(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 const workerDate = controlplanev1.WorkerCertificatesExpiryAnnotation

@@ -13,7 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/inspect"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 var outage = regexp.MustCompile(`unreachable|not respond|no connection|check the network`)

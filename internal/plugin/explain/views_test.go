@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/inspect"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 // afterAnHour is the verdict about some samples that last, with the status of Stalled and the state in the list of all clusters.

@@ -22,8 +22,8 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/secrets"
 	files "github.com/drover-project/drover/internal/plugin/manifest"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 var prod = client.ObjectKey{Namespace: "shop", Name: "prod"}

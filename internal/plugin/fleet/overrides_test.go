@@ -8,7 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 func TestAnOverriddenPDBIsShownAfterTheRollout(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 var now = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)

@@ -14,7 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 // seenBy returns what the plugin sees of a Plane. The plugin has just started, and has measured no health.

@@ -24,7 +24,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/plugin/manifest"
 	admission "github.com/drover-project/drover/internal/webhook/admission/controlplane"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // single returns a control plane with one healthy server cp-a.

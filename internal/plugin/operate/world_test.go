@@ -24,8 +24,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // everyFault is the Budget of `kubectl drover replay`: the search must find its way among all faults.

@@ -23,8 +23,8 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/plugin/operate"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 // rebootWorld has two clusters. The management cluster's clock moves by an hour at each look.

@@ -22,9 +22,9 @@ import (
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/plugin/screen"
 	"github.com/drover-project/drover/internal/version"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 var target, _ = version.Parse(reporttest.Version)

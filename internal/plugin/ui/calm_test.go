@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/internal/plugin/fleet"
-	"github.com/drover-project/drover/test/reporttest"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 // The row of the page is that of status, which package inspect compares with explain and plan.

@@ -18,7 +18,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/internal/plugin/fleet"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 func serve(t *testing.T) (*Server, *url.URL) {

@@ -27,8 +27,8 @@ import (
 
 	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/restart/extension"
-	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 const patience = 3 * time.Minute

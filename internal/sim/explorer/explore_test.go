@@ -9,7 +9,7 @@ import (
 
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 var pairServers = flag.Int("pair-servers", 1, "Number of servers in TestAnyTwoFaults.")

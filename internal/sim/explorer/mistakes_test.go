@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestMistakes explores mistakes of users without a MachineHealthCheck, which would

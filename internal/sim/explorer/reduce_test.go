@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestReductionLosesNothing explores with and without the reduction. For each

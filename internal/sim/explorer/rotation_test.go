@@ -8,7 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 var everySubject = []environment.Subject{environment.Certificates, environment.AESKeys, environment.SecretboxKeys, environment.Token}

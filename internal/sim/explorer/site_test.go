@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // rebooting returns a control plane at rest whose hosts and worker have to reboot.

@@ -8,7 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/support/buckettest"
 )
 
 func TestObjects(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/test/buckettest"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/buckettest"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // endless replies with a status and a body that has no end.

@@ -18,7 +18,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/support/buckettest"
 )
 
 // plain returns the bucket behind a handler that is served without TLS.

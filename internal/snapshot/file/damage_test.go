@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // A page of the snapshot rke2 begins with its number (8 bytes), its kind (2), the

@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 // rke2 is a snapshot that RKE2's own code made in the laboratory, with one server

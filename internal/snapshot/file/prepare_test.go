@@ -22,7 +22,7 @@ import (
 
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 // member is a real etcd with a key for bootstrap data.

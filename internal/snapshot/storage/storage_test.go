@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/support/buckettest"
 )
 
 func controlPlane(s3 *controlplanev1.EtcdS3) *controlplanev1.RKE2ControlPlane {

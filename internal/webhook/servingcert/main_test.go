@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 var (

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 const refusal = "refused by the webhook of the test"

@@ -10,8 +10,8 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/etcdtest"
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/etcdtest"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 func TestMemberOfAMachineWithoutANode(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 func TestIdleConnectionsAreClosed(t *testing.T) {

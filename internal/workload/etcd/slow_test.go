@@ -11,7 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 func TestFailedCallDoesNotShortenTheNext(t *testing.T) {

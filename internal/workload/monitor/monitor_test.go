@@ -28,7 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/builder"
+	"github.com/drover-project/drover/test/support/builder"
 )
 
 var key = client.ObjectKey{Namespace: "team", Name: "c"}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/render/hostchange"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 const (

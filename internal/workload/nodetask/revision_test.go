@@ -13,7 +13,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 func TestEtcdContinuesFromTheRaisedRevision(t *testing.T) {

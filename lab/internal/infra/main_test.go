@@ -21,7 +21,7 @@ import (
 
 	labv1 "github.com/drover-project/drover/lab/api/v1beta2"
 	"github.com/drover-project/drover/lab/internal/infra/balancer"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // The world of all tests: a real API server, and machines that are only noted down.

@@ -10,7 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/lab/internal/machine/cgroup"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // TestPublishedRelease boots a machine that installs a release with the release's own script, and looks for what containerd

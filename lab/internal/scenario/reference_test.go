@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 var _ = flag.Bool("rewrite", false, "write docs/reference/scenarios.md")

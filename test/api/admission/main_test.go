@@ -27,7 +27,7 @@ import (
 	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/webhook/admission"
 	"github.com/drover-project/drover/internal/webhook/conversion"
-	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/support/apiserver"
 )
 
 const config = "../../../config/"

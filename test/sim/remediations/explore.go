@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/internal/plan/remediation"
-	"github.com/drover-project/drover/test/sim/reach"
+	"github.com/drover-project/drover/test/support/reach"
 )
 
 // Options describe one exploration. At the start, the Node has just failed, and the rollout waits for a window.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/drover-project/drover/test/sim/reach"
+	"github.com/drover-project/drover/test/support/reach"
 )
 
 // maxStates keeps an exploration below about 1 GiB.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/internal/plan/worker"
-	"github.com/drover-project/drover/test/sim/reach"
+	"github.com/drover-project/drover/test/support/reach"
 )
 
 // Options describe one exploration. The worker begins healthy and up-to-date.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/internal/plan/worker"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 var moreFaults = flag.Uint("more-faults", 0, "Number of additional faults on each path of TestSeveralFaults.")

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/findingtest"
+	"github.com/drover-project/drover/test/support/findingtest"
 )
 
 func TestBothFormsOfHoldAndOrder(t *testing.T) {

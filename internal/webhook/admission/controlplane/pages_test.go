@@ -10,8 +10,8 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
-	"github.com/drover-project/drover/test/findingtest"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/findingtest"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // names reports whether a field of a row of render.Syntaxes is a part of a path.

@@ -10,7 +10,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/webhook/admission/controlplane"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // A lower version is admitted only as long as a restore has data of that version.

@@ -11,7 +11,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/findingtest"
+	"github.com/drover-project/drover/test/support/findingtest"
 )
 
 func strategyOf(surge int32) *controlplanev1.RolloutStrategy {

@@ -8,7 +8,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
-	"github.com/drover-project/drover/test/findingtest"
+	"github.com/drover-project/drover/test/support/findingtest"
 )
 
 func TestValidateTemplate(t *testing.T) {

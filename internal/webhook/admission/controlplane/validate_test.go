@@ -10,7 +10,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/crossnamespace"
-	"github.com/drover-project/drover/test/findingtest"
+	"github.com/drover-project/drover/test/support/findingtest"
 )
 
 var elsewhere = &corev1.ObjectReference{Name: "a", Namespace: "other"}

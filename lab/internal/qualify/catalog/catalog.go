@@ -51,7 +51,7 @@ func suiteChecks(b Brought) []qualify.Check {
 	}
 }
 
-// listSkipped lets package test/need tell the run which tests it has skipped.
+// listSkipped lets package test/support/need tell the run which tests it has skipped.
 const listSkipped = ` DROVER_TEST_SKIPPED="$SKIPPED"`
 
 func target(name, arguments string, minutes time.Duration) qualify.Check {

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/drover-project/drover/lab/internal/machine/cloudinit"
-	"github.com/drover-project/drover/test/caprke2"
+	"github.com/drover-project/drover/test/support/caprke2"
 )
 
 // read takes bootstrap data apart as a machine does, and returns its files by path.

@@ -22,7 +22,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/caprke2"
+	"github.com/drover-project/drover/test/support/caprke2"
 )
 
 // The API versions in owner references. The first server comes from a release that wrote the older version.

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/caprke2"
+	"github.com/drover-project/drover/test/support/caprke2"
 )
 
 type fields = map[string]any

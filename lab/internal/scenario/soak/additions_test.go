@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 func TestTheAdditionsCombineWithAllKinds(t *testing.T) {

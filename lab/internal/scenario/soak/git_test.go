@@ -25,7 +25,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/harness/restores"
 	"github.com/drover-project/drover/lab/internal/scenario/harness/rotations"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 func tokenSecret(token string) *corev1.Secret {

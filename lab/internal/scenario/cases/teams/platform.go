@@ -14,7 +14,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/beside"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/lab/internal/scenario/repository"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 const (

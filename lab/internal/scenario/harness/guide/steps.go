@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
-	"github.com/drover-project/drover/test/pages"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // Step is a block of commands.

@@ -1,4 +1,6 @@
-package revert
+// Package comparison compares the servers with the spec, and tells a revert, which passes the gates of a rollout, from a
+// new change.
+package comparison
 
 import (
 	"slices"
@@ -29,8 +31,8 @@ type Server struct {
 	Superseded, Reverts bool
 }
 
-// Comparison contains all servers of a control plane in comparison with the spec.
-type Comparison struct {
+// Result contains all servers of a control plane in comparison with the spec.
+type Result struct {
 	// Servers are by the name of the Machine.
 	Servers map[string]Server
 	// ChangeHasReachedServer is true if a server has another configuration than the others, or than before the present
@@ -38,10 +40,10 @@ type Comparison struct {
 	ChangeHasReachedServer bool
 }
 
-// Compare compares each server with the spec. A comparison may render two configurations, so an observation calls
-// Compare once, and later steps read the result from the model.Observation.
-func Compare(s *scope.Scope, hostOf func(*clusterv1.Machine) Host, now time.Time) Comparison {
-	out := Comparison{Servers: make(map[string]Server, len(s.Machines))}
+// Of compares each server with the spec. A comparison may render two configurations, so an observation calls
+// Of once, and later steps read the result from the model.Observation.
+func Of(s *scope.Scope, hostOf func(*clusterv1.Machine) Host, now time.Time) Result {
+	out := Result{Servers: make(map[string]Server, len(s.Machines))}
 	var outdated []string
 	for name, m := range s.Machines {
 		out.Servers[name] = compareServer(s, m, hostOf(m), now)
@@ -82,7 +84,7 @@ func compareServer(s *scope.Scope, m *clusterv1.Machine, host Host, now time.Tim
 // isSuperseded reports whether a staying Machine differs from the spec in a part in which a Machine that was configured
 // earlier matches the spec. For example, cp-a has v1, cp-b was created for v2, and the spec is v1 again: cp-b is
 // superseded. Unlike isRevert, this needs no record and never expires, but it needs the older server.
-func (c Comparison) isSuperseded(s *scope.Scope, m *clusterv1.Machine) bool {
+func (c Result) isSuperseded(s *scope.Scope, m *clusterv1.Machine) bool {
 	if !m.DeletionTimestamp.IsZero() {
 		return false
 	}

@@ -1,4 +1,4 @@
-package revert
+package comparison
 
 import (
 	"cmp"

@@ -74,7 +74,7 @@ func TestFindEnvtest(t *testing.T) {
 		t.Errorf("with an empty directory: %v", err)
 	}
 	t.Setenv("KUBEBUILDER_ASSETS", "")
-	want, err := filepath.Abs("../../bin/envtest")
+	want, err := filepath.Abs("../../../bin/envtest")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,7 +98,7 @@ func TestOnlyShortLeavesTestsOutAndListsThem(t *testing.T) {
 		r := &recorder{TB: t}
 		ask(r)
 		line, _ := os.ReadFile(list)
-		listed := strings.HasSuffix(string(line), "test/need\t"+t.Name()+"\t"+why+"\n")
+		listed := strings.HasSuffix(string(line), "test/support/need\t"+t.Name()+"\t"+why+"\n")
 		if r.ended != testing.Short() || listed != testing.Short() {
 			t.Errorf("%s: ended %v, line %q", why, r.ended, line)
 		}

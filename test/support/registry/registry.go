@@ -41,7 +41,7 @@ type Registry struct {
 func Start(t testing.TB) *Registry {
 	t.Helper()
 	_, source, _, _ := runtime.Caller(0)
-	root := filepath.Join(filepath.Dir(source), "..", "..")
+	root := filepath.Join(filepath.Dir(source), "..", "..", "..")
 	program := filepath.Join(root, "bin", "registry")
 	build := exec.CommandContext(t.Context(), "make", "-C", root, program)
 	build.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=")

@@ -15,7 +15,7 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // children are the command lines of the processes that we started and that

@@ -1,10 +1,4 @@
-// Package revert compares the servers with the spec, and tells a revert, which passes the gates of a rollout, from a
-// new change.
-//
-// A revert is recognized by a digest of the configuration from before the change. The control plane records that
-// digest when it takes a rollout slot. A change can also reach a server without a slot, and Git tools can drop the
-// annotations of the control plane. So each Machine records the digest too.
-package revert
+package comparison
 
 import (
 	"slices"
@@ -17,6 +11,10 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 )
+
+// A revert is recognized by a digest of the configuration from before the change. The control plane records that
+// digest when it takes a rollout slot. A change can also reach a server without a slot, and Git tools can drop the
+// annotations of the control plane. So each Machine records the digest too.
 
 // isRevert reports whether the spec takes a server back to its configuration from before a recent change.
 func (d *digests) isRevert(machine string, now time.Time) bool {

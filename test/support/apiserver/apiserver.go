@@ -24,8 +24,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
-	"github.com/drover-project/drover/test/loopback"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/loopback"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 const (

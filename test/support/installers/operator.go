@@ -10,7 +10,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // Operator is a running Cluster API Operator. The API server does not call its webhooks, which only default the

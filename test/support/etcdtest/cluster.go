@@ -21,8 +21,8 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/test/loopback"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/support/loopback"
+	"github.com/drover-project/drover/test/support/need"
 )
 
 // Member is one etcd process. As with RKE2, the name is the name of the node with a suffix: n0-00000000 runs on node

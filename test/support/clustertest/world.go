@@ -36,8 +36,8 @@ import (
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/supervisor"
-	"github.com/drover-project/drover/test/builder"
-	"github.com/drover-project/drover/test/etcdtest"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
 // World is one control plane with its surroundings.
