@@ -16,10 +16,11 @@ const AcceptLossBeforeRestore = "accept_loss_before_restore"
 // another cluster, without the confirmation of the user. The rule asks only when nothing else
 // prevents the start, so that a confirmation takes effect at once.
 var acceptLossBeforeRestore = Rule{
-	Name:     AcceptLossBeforeRestore,
-	Activity: Restoring,
-	Why:      "A restore replaces the data of the cluster and can't be undone. All changes after the time of the snapshot are lost.",
-	Next:     afterConfirmation,
+	Name:           AcceptLossBeforeRestore,
+	Activity:       Restoring,
+	SubjectRunbook: model.RunbookRestoreStuck,
+	Why:            "A restore replaces the data of the cluster and can't be undone. All changes after the time of the snapshot are lost.",
+	Next:           afterConfirmation,
 	Options: []Option{
 		{text: "confirm the restore: set the fields of the RKE2Restore that the message names"},
 		{text: "delete the RKE2Restore to cancel the restore"},

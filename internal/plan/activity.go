@@ -18,6 +18,9 @@ const (
 	Restarting Activity = "restarting a server"
 )
 
+// RolloutWaits is the Phrase of the rules that postpone a rollout.
+const RolloutWaits = "a rollout waits"
+
 // Values of Rule.Patience.
 const (
 	// stepPatience is for steps that show their progress, or that usually take seconds.

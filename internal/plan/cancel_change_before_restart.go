@@ -21,6 +21,7 @@ const CancelChangeBeforeRestart = "cancel_change_before_restart"
 var cancelChangeBeforeRestart = Rule{
 	Name:     CancelChangeBeforeRestart,
 	Activity: Restarting,
+	Runbook:  model.RunbookInPlaceFails,
 	Why:      "A server that waits for its restart gets no clients and no remediation. Holds, closed windows, leaving servers and repairs can take long.",
 	Next:     "the server gets clients and pods again; a change that is still desired is prepared again later",
 	Options:  []Option{noAction},

@@ -21,10 +21,11 @@ const ChangeSharedSecretAlone = "change_shared_secret_alone"
 
 // changeSharedSecretAlone makes the call of a round. The rule always decides in that step, so no server joins or leaves.
 var changeSharedSecretAlone = Rule{
-	Name:     ChangeSharedSecretAlone,
-	Activity: Rotating,
-	Why:      "A server that joins while the key or the token changes gets the previous one. A server that leaves may have the only copy of the new key.",
-	Next:     "all servers restart, one after the other",
+	Name:           ChangeSharedSecretAlone,
+	Activity:       Rotating,
+	SubjectRunbook: model.RunbookRotationStuck,
+	Why:            "A server that joins while the key or the token changes gets the previous one. A server that leaves may have the only copy of the new key.",
+	Next:           "all servers restart, one after the other",
 	Options: []Option{
 		{text: "if a call fails, read the cause in the log of the server: journalctl -u rke2-server (" + model.Manual + "operate/rotation-stuck.md)"},
 		{text: "if the server is permanently lost, restore the snapshot from before the rotation (" + model.Manual + "operate/restore.md)"},

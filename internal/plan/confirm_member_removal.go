@@ -10,6 +10,7 @@ const ConfirmMemberRemoval = "confirm_member_removal"
 var confirmMemberRemoval = Rule{
 	Name:     ConfirmMemberRemoval,
 	Activity: Removing,
+	Runbook:  model.RunbookUnreachable,
 	Why:      "If a host is deleted while etcd still lists its member, a failed voter remains.",
 	Step:     Release,
 	Next:     "the Machine controller deletes the infrastructure machine",

@@ -9,6 +9,7 @@ const CreateMissingServer = "create_missing_server"
 var createMissingServer = Rule{
 	Name:     CreateMissingServer,
 	Activity: Adding,
+	Runbook:  model.RunbookNoJoin,
 	Why:      "Fewer servers than desired tolerate fewer failures.",
 	Next:     "the new server joins etcd as a learner and becomes a voter",
 	Options:  []Option{{text: "correct the blockers: until then no server can be created"}},

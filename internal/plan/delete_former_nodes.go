@@ -8,12 +8,13 @@ const DeletePreviousNodes = "delete_former_nodes"
 // deletePreviousNodes deletes the Nodes of previous servers, and then completes the
 // restore.
 var deletePreviousNodes = Rule{
-	Name:     DeletePreviousNodes,
-	Activity: Restoring,
-	Why:      "The restored data contain the Nodes of the previous servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
-	Next:     "the other servers join one after the other",
-	Options:  []Option{{text: "check the API server of the restored server"}, {text: supersede}},
-	priority: operating,
+	Name:           DeletePreviousNodes,
+	Activity:       Restoring,
+	SubjectRunbook: model.RunbookRestoreStuck,
+	Why:            "The restored data contain the Nodes of the previous servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
+	Next:           "the other servers join one after the other",
+	Options:        []Option{{text: "check the API server of the restored server"}, {text: supersede}},
+	priority:       operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r, m := v.Restore, v.restoredServer()
 		if r == nil || m == nil {

@@ -15,11 +15,12 @@ const DeleteNodeOfRemovedServer = "delete_node_of_removed_server"
 // The rule comes after the repairs, which a Node that stays must not hold. The rule also comes before every
 // decision to create a server.
 var deleteNodeOfRemovedServer = Rule{
-	Name:     DeleteNodeOfRemovedServer,
-	Activity: Removing,
-	Patience: stepPatience,
-	Why:      "Cluster API can give up the deletion of a Node. The next server on that host would inherit the Node, cordoned and outside of load balancers.",
-	Next:     "the next server is created once the Node is gone",
+	Name:           DeleteNodeOfRemovedServer,
+	Activity:       Removing,
+	Patience:       stepPatience,
+	SubjectRunbook: model.RunbookNodeRemains,
+	Why:            "Cluster API can give up the deletion of a Node. The next server on that host would inherit the Node, cordoned and outside of load balancers.",
+	Next:           "the next server is created once the Node is gone",
 	Options: []Option{
 		{text: "if the host of the removed server still runs RKE2, stop RKE2 there"},
 		{text: "check what keeps the Node: an admission policy, or a finalizer"},

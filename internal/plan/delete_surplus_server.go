@@ -16,6 +16,7 @@ const DeleteSurplusServer = "delete_surplus_server"
 var deleteSurplusServer = Rule{
 	Name:     DeleteSurplusServer,
 	Activity: Removing,
+	Runbook:  model.RunbookActionFails,
 	Why:      "After a replacement has joined, and after replicas is lowered, the control plane has more servers than desired.",
 	Next:     "load balancers stop sending clients to the server, then its Node is drained and the server leaves",
 	Options:  []Option{{text: "to choose another server: kubectl annotate machine NAME cluster.x-k8s.io/delete-machine=yes"}},

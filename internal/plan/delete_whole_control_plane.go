@@ -14,11 +14,12 @@ const DeleteWholeControlPlane = "delete_whole_control_plane"
 // the Cluster is being deleted. There is no quorum to keep, and hosts that no
 // longer exist must not block the deletion.
 var deleteWholeControlPlane = Rule{
-	Name:     DeleteWholeControlPlane,
-	Activity: Deleting,
-	Patience: stepPatience,
-	Why:      "When the whole control plane is deleted, hooks that wait for members, Nodes or leaders would wait forever for deleted hosts.",
-	Next:     "all Machines are deleted at once, without a drain and without regard to etcd members; then the control plane is deleted",
+	Name:           DeleteWholeControlPlane,
+	Activity:       Deleting,
+	Patience:       stepPatience,
+	SubjectRunbook: model.RunbookClusterNotDeleted,
+	Why:            "When the whole control plane is deleted, hooks that wait for members, Nodes or leaders would wait forever for deleted hosts.",
+	Next:           "all Machines are deleted at once, without a drain and without regard to etcd members; then the control plane is deleted",
 	Options: []Option{
 		{text: "if only the control plane is deleted, delete the remaining workers, or the whole Cluster, which deletes everything in order"},
 		{text: "check the finalizers of the remaining Machines and infrastructure machines"},

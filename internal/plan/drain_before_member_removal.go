@@ -17,6 +17,7 @@ var drainBeforeMemberRemoval = Rule{
 	Name:     DrainBeforeMemberRemoval,
 	Activity: Removing,
 	Patience: stepPatience,
+	Runbook:  model.RunbookStuckDrain,
 	Why:      "The kubelet of a server reaches the API only through the server's own etcd member. If that member is removed before the drain, pods stay Terminating forever.",
 	Step:     Drain,
 	Next:     "the Machine controller waits for volumes and foreign hooks; then another voter leads and the member is removed",

@@ -15,6 +15,7 @@ var drainBeforeRestart = Rule{
 	Name:     DrainBeforeRestart,
 	Activity: Restarting,
 	Patience: stepPatience,
+	Runbook:  model.RunbookStuckDrain,
 	Why:      "Kubernetes does not support a new minor version of the kubelet under running pods. A reboot would end the pods without regard to their PDBs.",
 	Next:     "another voter leads and RKE2 restarts",
 	Options: []Option{

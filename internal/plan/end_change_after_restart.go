@@ -11,6 +11,7 @@ const EndChangeAfterRestart = "end_change_after_restart"
 var endChangeAfterRestart = Rule{
 	Name:     EndChangeAfterRestart,
 	Activity: Restarting,
+	Runbook:  model.RunbookInPlaceFails,
 	Why:      "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
 	Next:     "the next server restarts, unless the host has reverted the change",
 	Options:  []Option{noAction},

@@ -17,6 +17,7 @@ const HoldRollout = "hold_rollout"
 var holdRollout = Rule{
 	Name:     HoldRollout,
 	Activity: RollingOut,
+	Runbook:  model.RunbookHold,
 	Why: "Two changes in a row would replace each server twice. " +
 		"You can also hold a rollout to check first what a change would do.",
 	Next:    "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",

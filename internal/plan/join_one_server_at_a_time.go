@@ -16,6 +16,7 @@ const JoinOneServerAtATime = "join_one_server_at_a_time"
 var joinOneServerAtATime = Rule{
 	Name:     JoinOneServerAtATime,
 	Activity: Adding,
+	Runbook:  model.RunbookNoJoin,
 	Why:      "etcd accepts one learner at a time, and each join shows that the next one can work.",
 	Next:     "once the member of the server votes, the next server is created, or the server that it replaces leaves",
 	Options:  []Option{checkJoiner, setSpecBack, useNoSurge},

@@ -10,6 +10,7 @@ const KeepDeletionHooks = "keep_deletion_hooks"
 var keepDeletionHooks = Rule{
 	Name:     KeepDeletionHooks,
 	Activity: Repairing,
+	Runbook:  model.RunbookActionFails,
 	Why:      "The host of a Machine without Drover's hooks can be deleted while etcd still lists the member, and that member then counts against the quorum permanently.",
 	Next:     "the rollout or removal goes on once the hooks are restored",
 	Options:  []Option{{text: "find out who removes the hook annotations from Machines: kubectl get machine NAME -o yaml --show-managed-fields"}},

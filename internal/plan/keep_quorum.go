@@ -14,6 +14,7 @@ const KeepQuorum = "keep_quorum"
 var keepQuorum = Rule{
 	Name:     KeepQuorum,
 	Activity: Removing,
+	Runbook:  model.RunbookSeveralDeleted,
 	Why:      "A member may leave only if the others keep quorum. If the last voter left, all data of the cluster would be lost.",
 	Step:     Quorum,
 	Next:     "another voter leads and the member is removed",

@@ -15,6 +15,7 @@ var keepQuorumDuringRestart = Rule{
 	Name:     KeepQuorumDuringRestart,
 	Activity: Restarting,
 	Patience: stepPatience,
+	Runbook:  model.RunbookUnhealthyServers,
 	Why:      "A server may stop only if the others keep quorum. Only a control plane with one server, or a rotation with acceptOutage, accepts an outage.",
 	Next:     "another voter leads and RKE2 restarts",
 	Options:  []Option{{text: "repair the servers with unhealthy members", deletion: ", or delete their Machines"}},

@@ -24,12 +24,13 @@ const KeepQuorumWithoutEtcdAccess = "keep_quorum_without_etcd_access"
 // listed. RKE2 removes that member only when the Node is deleted, which comes
 // after the host.
 var keepQuorumWithoutEtcdAccess = Rule{
-	Name:     KeepQuorumWithoutEtcdAccess,
-	Activity: Removing,
-	Why:      "Without access to etcd, a member can't be removed before the server stops. With two members, etcd would then lose quorum permanently.",
-	Step:     Quorum,
-	Next:     "with access to etcd, the server leaves like a server of any other cluster",
-	Options:  accessOptions,
+	Name:           KeepQuorumWithoutEtcdAccess,
+	Activity:       Removing,
+	SubjectRunbook: model.RunbookLegacyCluster,
+	Why:            "Without access to etcd, a member can't be removed before the server stops. With two members, etcd would then lose quorum permanently.",
+	Step:           Quorum,
+	Next:           "with access to etcd, the server leaves like a server of any other cluster",
+	Options:        accessOptions,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if m == nil || v.ControlPlane.Datastore != model.Inaccessible || !v.mayServe(m) {

@@ -10,6 +10,7 @@ var moveLeaderBeforeRestart = Rule{
 	Name:     MoveLeaderBeforeRestart,
 	Activity: Restarting,
 	Patience: stepPatience,
+	Runbook:  model.RunbookUnhealthyServers,
 	Why:      "If the leader stops, every write waits for an election; a transfer takes a fraction of a second.",
 	Next:     "RKE2 restarts",
 	Options:  moveLeaderFirst.Options,

@@ -18,6 +18,7 @@ var moveLeaderFirst = Rule{
 	Name:     MoveLeaderFirst,
 	Activity: Removing,
 	Patience: stepPatience,
+	Runbook:  model.RunbookUnhealthyServers,
 	Why:      "Removing the leader stops every write for about five seconds; a transfer takes a fraction of a second.",
 	Step:     Leadership,
 	Next:     "the member is removed",

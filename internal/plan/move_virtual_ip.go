@@ -17,13 +17,14 @@ const MoveVirtualIP = "move_virtual_ip"
 // moveVirtualIP gives the address of kube-vip to another server as soon as its holder is the next to leave or to
 // restart. The rule never waits, and comes before the rules that do: the address may return at any step.
 var moveVirtualIP = Rule{
-	Name:     MoveVirtualIP,
-	Activity: Removing,
-	Why:      "kube-vip keeps the address on a server whose API server is gone, as long as kube-vip reaches the API through another server.",
-	Step:     LoadBalancers,
-	Next:     "the other server adds the address, and the previous server drops the address",
-	Options:  []Option{noAction},
-	priority: essential,
+	Name:           MoveVirtualIP,
+	Activity:       Removing,
+	SubjectRunbook: model.RunbookVirtualIP,
+	Why:            "kube-vip keeps the address on a server whose API server is gone, as long as kube-vip reaches the API through another server.",
+	Step:           LoadBalancers,
+	Next:           "the other server adds the address, and the previous server drops the address",
+	Options:        []Option{noAction},
+	priority:       essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range []*model.Machine{v.restarting, v.leaver} {
 			if !v.holdsVirtualIP(m) || m.Paused || v.Cluster.VirtualIP.Returns >= maxReturns {

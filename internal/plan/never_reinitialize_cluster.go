@@ -10,11 +10,12 @@ const NeverReinitializeCluster = "never_reinitialize_cluster"
 // neverReinitializeCluster refuses to start a new, empty cluster under the name of
 // a cluster that had data.
 var neverReinitializeCluster = Rule{
-	Name:     NeverReinitializeCluster,
-	Activity: Repairing,
-	Why:      "A new first server would start with an empty etcd under the old name.",
-	Next:     "nothing: the data was lost with the last server",
-	Options:  []Option{{text: "create an RKE2Restore to restore an etcd snapshot (" + model.Manual + "operate/restore.md), or delete the Cluster"}},
+	Name:           NeverReinitializeCluster,
+	Activity:       Repairing,
+	SubjectRunbook: model.RunbookQuorumLost,
+	Why:            "A new first server would start with an empty etcd under the old name.",
+	Next:           "nothing: the data was lost with the last server",
+	Options:        []Option{{text: "create an RKE2Restore to restore an etcd snapshot (" + model.Manual + "operate/restore.md), or delete the Cluster"}},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.ControlPlane.Initialized || len(v.machines) > 0 || v.ControlPlane.Datastore == model.External {
 			return pass()

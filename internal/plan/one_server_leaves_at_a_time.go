@@ -10,6 +10,7 @@ const OneServerLeavesAtATime = "one_server_leaves_at_a_time"
 var oneServerLeavesAtATime = Rule{
 	Name:     OneServerLeavesAtATime,
 	Activity: Removing,
+	Runbook:  model.RunbookSeveralDeleted,
 	Why:      "Each server that leaves lowers the failure tolerance. Two at once can cost the quorum.",
 	Step:     NoOtherLeaves,
 	Next:     "the next server leaves when the previous Machine is deleted",

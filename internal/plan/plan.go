@@ -24,6 +24,14 @@ type Rule struct {
 	// Patience is how long the rule may wait for work, a drain or the deletion of a host without progress,
 	// before the verdict asks for an operator. Zero means the verdict's own limit. No decision depends on Patience.
 	Patience time.Duration
+	// AwaitsRestart is true if the work that the rule waits for is a restart. The spec limits that work, not Patience.
+	AwaitsRestart bool
+	// Phrase replaces Activity in a headline, for a rule that holds back work that has not begun.
+	Phrase string
+	// Runbook is the URL of the page that helps if the step of the rule takes too long or has failed.
+	Runbook string
+	// SubjectRunbook replaces Runbook if the rule has a subject of its own, whose page also covers prerequisites and failures.
+	SubjectRunbook string
 	// Why says in one or two sentences what would go wrong without the rule.
 	Why string
 	// Step is the step of a leaving server that the rule belongs to, 0 for none.
@@ -195,8 +203,9 @@ const Settled = "settled"
 
 // settled holds what people are told when nothing is left to do.
 var settled = Rule{
-	Name: Settled,
-	Next: "nothing",
+	Name:    Settled,
+	Runbook: model.RunbookUnhealthyServers,
+	Next:    "nothing",
 }
 
 // do is the decision to carry out an action.

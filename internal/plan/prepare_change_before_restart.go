@@ -20,10 +20,11 @@ const PrepareChangeBeforeRestart = "prepare_change_before_restart"
 // prepareChangeBeforeRestart stages the change on all hosts at once. The rule needs no window and no slot, so that
 // a slow download uses up neither, and a wrong mirror shows at once.
 var prepareChangeBeforeRestart = Rule{
-	Name:     PrepareChangeBeforeRestart,
-	Activity: Restarting,
-	Why:      "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
-	Next:     "the servers restart one after the other",
+	Name:           PrepareChangeBeforeRestart,
+	Activity:       Restarting,
+	SubjectRunbook: model.RunbookInPlaceFails,
+	Why:            "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
+	Next:           "the servers restart one after the other",
 	Options: []Option{
 		{text: "correct what the message names: Drover tries again after 2 minutes, and for a new release less often each time"},
 		{text: "correct the spec, or set the spec back: nothing has changed"},

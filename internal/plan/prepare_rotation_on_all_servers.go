@@ -11,10 +11,11 @@ const PrepareRotationOnAllServers = "prepare_rotation_on_all_servers"
 
 // prepareRotationOnAllServers ends the preparation of a round. Earlier rules have prepared the hosts.
 var prepareRotationOnAllServers = Rule{
-	Name:     PrepareRotationOnAllServers,
-	Activity: Rotating,
-	Why:      "A server that joins, leaves or is down during a round may miss the new key or token.",
-	Next:     "one server changes the key or the token, then all servers restart",
+	Name:           PrepareRotationOnAllServers,
+	Activity:       Rotating,
+	SubjectRunbook: model.RunbookRotationStuck,
+	Why:            "A server that joins, leaves or is down during a round may miss the new key or token.",
+	Next:           "one server changes the key or the token, then all servers restart",
 	Options: []Option{
 		{text: "repair the server that the message names", deletion: ", or delete its Machine"},
 		{text: "before the start, delete the RKE2Rotation to cancel the rotation"},

@@ -11,11 +11,13 @@ const RebootWorkersAfterServers = "reboot_workers_after_servers"
 
 // rebootWorkersAfterServers comes after all rules for servers, and after the gates of a rollout.
 var rebootWorkersAfterServers = Rule{
-	Name:     RebootWorkersAfterServers,
-	Activity: RollingOut,
-	Patience: stepPatience,
-	Why:      "Only a host that returns proves that the next one may reboot. A worker needs the servers for its drain and its start.",
-	Next:     "the next worker is drained and reboots, or restarts for new certificates",
+	Name:           RebootWorkersAfterServers,
+	Activity:       RollingOut,
+	Patience:       stepPatience,
+	AwaitsRestart:  true,
+	SubjectRunbook: model.RunbookReboot,
+	Why:            "Only a host that returns proves that the next one may reboot. A worker needs the servers for its drain and its start.",
+	Next:           "the next worker is drained and reboots, or restarts for new certificates",
 	Options: []Option{
 		{text: "if the worker has failed, repair the worker", deletion: ", or delete its Machine"},
 		{text: "to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-restart to its Machine"},

@@ -10,6 +10,7 @@ const RecordNodeBeforeDrain = "record_node_before_drain"
 var recordNodeBeforeDrain = Rule{
 	Name:     RecordNodeBeforeDrain,
 	Activity: Removing,
+	Runbook:  model.RunbookActionFails,
 	Why:      "The Machine controller finds a Node by its provider ID. Without that ID, a Node is drained only if the status of the Machine names it.",
 	Next:     "the server leaves from the first step",
 	Options:  []Option{noAction},

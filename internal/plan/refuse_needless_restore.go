@@ -12,10 +12,11 @@ const RefuseNeedlessRestore = "refuse_needless_restore"
 // seen to have newer data than the copy. A restore that only waited would start at the
 // next outage.
 var refuseNeedlessRestore = Rule{
-	Name:     RefuseNeedlessRestore,
-	Activity: Restoring,
-	Why:      "The copy of an etcd member is restored without a confirmation. If etcd has quorum or a member has newer data, that restore would lose data.",
-	Next:     "the RKE2Restore is permanently refused, and rollouts and repairs go on",
+	Name:           RefuseNeedlessRestore,
+	Activity:       Restoring,
+	SubjectRunbook: model.RunbookRestoreStuck,
+	Why:            "The copy of an etcd member is restored without a confirmation. If etcd has quorum or a member has newer data, that restore would lose data.",
+	Next:           "the RKE2Restore is permanently refused, and rollouts and repairs go on",
 	Options: []Option{
 		{text: "for a later outage, create an RKE2Restore with another name"},
 	},

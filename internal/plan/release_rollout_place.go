@@ -14,6 +14,7 @@ const ReleaseRolloutSlot = "release_rollout_place"
 var releaseRolloutSlot = Rule{
 	Name:     ReleaseRolloutSlot,
 	Activity: RollingOut,
+	Runbook:  model.RunbookRolloutSlots,
 	Why: "Only healthy servers prove that a change works. A rollout that is stuck keeps its slot, so that the change reaches no further cluster. " +
 		"A healthy rollout that is held, or whose window is closed, must not block other clusters.",
 	Next:    "the next control plane in the queue takes the rollout slot",

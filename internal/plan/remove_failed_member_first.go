@@ -13,6 +13,7 @@ const RemoveFailedMemberFirst = "remove_failed_member_first"
 var removeFailedMemberFirst = Rule{
 	Name:     RemoveFailedMemberFirst,
 	Activity: Repairing,
+	Runbook:  model.RunbookHostGone,
 	Why:      "etcd accepts no new member while a voter is down: the member of a failed server blocks every replacement.",
 	Step:     MemberRemoval,
 	Next:     "a replacement can join as soon as etcd no longer lists the failed member",

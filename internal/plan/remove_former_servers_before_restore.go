@@ -11,9 +11,10 @@ const RemovePreviousServersBeforeRestore = "remove_former_servers_before_restore
 // with the restored data. The servers are not drained, because their API may not
 // respond. No server is deleted while a new server can't be created.
 var removePreviousServersBeforeRestore = Rule{
-	Name:     RemovePreviousServersBeforeRestore,
-	Activity: Restoring,
-	Patience: stepPatience,
+	Name:           RemovePreviousServersBeforeRestore,
+	Activity:       Restoring,
+	Patience:       stepPatience,
+	SubjectRunbook: model.RunbookRestoreStuck,
 	Why: "A previous server that comes back would be a second cluster with the same name, address and certificates. " +
 		"A deletion can't be undone, so everything that the new server needs is checked first.",
 	Next: "a new server starts with the restored data",

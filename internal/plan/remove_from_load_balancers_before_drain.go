@@ -14,6 +14,7 @@ const RemoveFromLoadBalancersBeforeDrain = "remove_from_load_balancers_before_dr
 var removeFromLoadBalancersBeforeDrain = Rule{
 	Name:     RemoveFromLoadBalancersBeforeDrain,
 	Activity: Removing,
+	Runbook:  model.RunbookUnreachable,
 	Why:      "Clients must not be sent to an API server that is about to lose its etcd member.",
 	Step:     LoadBalancers,
 	Next:     "the pre-drain hook is released and the Machine controller drains the Node",

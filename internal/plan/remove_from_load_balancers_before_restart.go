@@ -14,6 +14,7 @@ const RemoveFromLoadBalancersBeforeRestart = "remove_from_load_balancers_before_
 var removeFromLoadBalancersBeforeRestart = Rule{
 	Name:     RemoveFromLoadBalancersBeforeRestart,
 	Activity: Restarting,
+	Runbook:  model.RunbookInPlaceFails,
 	Why:      "Clients must not be sent to an API server that is about to stop.",
 	Next:     "the Node is drained if the minor version changes, then RKE2 restarts",
 	Options:  removeFromLoadBalancersBeforeDrain.Options,

@@ -27,6 +27,7 @@ var removeMemberSafely = Rule{
 	Name:     RemoveMemberSafely,
 	Activity: Removing,
 	Patience: stepPatience,
+	Runbook:  model.RunbookUnhealthyServers,
 	Why:      "RKE2 stops a member during the removal. If the stop alone would cost the quorum, etcd must remove the member first.",
 	Step:     MemberRemoval,
 	Next:     "etcd's member list confirms the removal and the Machine is released; if RKE2 does not respond, the member is removed through another voter",

@@ -14,6 +14,7 @@ const RemovePlaceholder = "remove_placeholder"
 var removePlaceholder = Rule{
 	Name:     RemovePlaceholder,
 	Activity: Removing,
+	Runbook:  model.RunbookUnmatchedMembers,
 	Why:      "No server can join while etcd lists the placeholder that kept a deleted server out.",
 	Next:     "servers can join again",
 	Options:  []Option{noAction},

@@ -25,6 +25,7 @@ const RemoveUnmatchedMember = "remove_unmatched_member"
 var removeUnmatchedMember = Rule{
 	Name:     RemoveUnmatchedMember,
 	Activity: Repairing,
+	Runbook:  model.RunbookUnmatchedMembers,
 	Why:      "A voter without a server permanently counts against the quorum and blocks every later join.",
 	Next:     "servers can join and leave again as soon as etcd no longer lists the unmatched member",
 	Options:  []Option{{text: "no action is needed; a member that responds, leads or has a Ready Node is never removed"}},

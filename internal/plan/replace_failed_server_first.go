@@ -12,6 +12,7 @@ const ReplaceFailedServerFirst = "replace_failed_server_first"
 var replaceFailedServerFirst = Rule{
 	Name:     ReplaceFailedServerFirst,
 	Activity: Repairing,
+	Runbook:  model.RunbookHostGone,
 	Why:      "No server can join while the voter of a failed server is listed. The removal of a healthy server instead would reduce the failure tolerance.",
 	Next:     "the failed etcd member is removed, then the rollout or the scale down goes on",
 	Options:  []Option{noAction},

@@ -12,6 +12,7 @@ const ReplaceOutdatedServer = "replace_outdated_server"
 var replaceOutdatedServer = Rule{
 	Name:     ReplaceOutdatedServer,
 	Activity: RollingOut,
+	Runbook:  model.RunbookChangeFails,
 	Why:      "If a change of the version or the configuration is not made in place, only a new server gets the change.",
 	Next:     "the replacement joins and votes, then the outdated server leaves",
 	Options:  []Option{{text: "correct the blockers: until then no replacement can be created"}},

@@ -21,6 +21,7 @@ const ReplaceUnhealthyServer = "replace_unhealthy_server"
 var replaceUnhealthyServer = Rule{
 	Name:     ReplaceUnhealthyServer,
 	Activity: Repairing,
+	Runbook:  model.RunbookUnhealthyServers,
 	Why:      "An unhealthy server reduces the failure tolerance until the server is replaced, and its failed voter blocks every join.",
 	Next:     "the Machine is deleted; if the etcd member is healthy, a replacement joins before the server leaves, otherwise after the member is removed",
 	Options: []Option{

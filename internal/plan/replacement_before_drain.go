@@ -12,6 +12,7 @@ const ReplacementBeforeDrain = "replacement_before_drain"
 var replacementBeforeDrain = Rule{
 	Name:     ReplacementBeforeDrain,
 	Activity: Removing,
+	Runbook:  model.RunbookNoJoin,
 	Why:      "If a server is drained before its replacement votes, the next failure stops the cluster.",
 	Step:     ReplacementVotes,
 	Next:     "load balancers stop sending clients to the server, then its Node is drained",

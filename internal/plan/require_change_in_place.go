@@ -14,10 +14,11 @@ const RequireChangeInPlace = "require_change_in_place"
 // requireChangeInPlace names each outdated server that only a replacement would change,
 // when no other server is left to be changed in place.
 var requireChangeInPlace = Rule{
-	Name:     RequireChangeInPlace,
-	Activity: RollingOut,
-	Why:      "With the mode Require, no server is replaced for a change: there may be no spare host, or the hosts may have local data.",
-	Next:     "outdated servers are changed in place",
+	Name:           RequireChangeInPlace,
+	Activity:       RollingOut,
+	SubjectRunbook: model.RunbookInPlaceFails,
+	Why:            "With the mode Require, no server is replaced for a change: there may be no spare host, or the hosts may have local data.",
+	Next:           "outdated servers are changed in place",
 	Options: []Option{
 		{text: "set the named fields back"},
 		{text: "to replace the servers, set spec.rollout.inPlace.mode to Prefer; a single server also needs maxSurge 1 and a second host"},

@@ -8,11 +8,12 @@ const RequireEtcdAccess = "require_etcd_access"
 // requireEtcdAccess begins nothing that would end in two servers of which none
 // can leave.
 var requireEtcdAccess = Rule{
-	Name:     RequireEtcdAccess,
-	Activity: RollingOut,
-	Why:      "To replace the only server, Drover adds a second server. Without access to etcd, the removal of the first server would cost the quorum.",
-	Next:     "with access to etcd, servers are replaced as in any other cluster",
-	Options:  accessOptions,
+	Name:           RequireEtcdAccess,
+	Activity:       RollingOut,
+	SubjectRunbook: model.RunbookLegacyCluster,
+	Why:            "To replace the only server, Drover adds a second server. Without access to etcd, the removal of the first server would cost the quorum.",
+	Next:           "with access to etcd, servers are replaced as in any other cluster",
+	Options:        accessOptions,
 	decide: func(v *view) (model.Decision, bool) {
 		goesFromTwoToOne := v.ControlPlane.Replicas <= 1 && len(v.staying) <= 2
 		if v.ControlPlane.Datastore != model.Inaccessible || !goesFromTwoToOne || v.nothingToChange() {

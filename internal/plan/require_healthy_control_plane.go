@@ -19,6 +19,7 @@ const RequireHealthyControlPlane = "require_healthy_control_plane"
 var requireHealthyControlPlane = Rule{
 	Name:     RequireHealthyControlPlane,
 	Activity: Repairing,
+	Runbook:  model.RunbookUnhealthyServers,
 	Why:      "Each change lowers the failure tolerance for a while, so all servers must be healthy first.",
 	Next:     "the change goes on once the server is healthy or replaced",
 	Options: []Option{

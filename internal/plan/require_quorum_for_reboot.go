@@ -8,11 +8,12 @@ const RequireQuorumForReboot = "require_quorum_for_reboot"
 // requireQuorumForReboot comes before the preparation, the window and the slot, so that the operator learns of the
 // problem at once. keep_quorum_during_restart is the check before each reboot.
 var requireQuorumForReboot = Rule{
-	Name:     RequireQuorumForReboot,
-	Activity: RollingOut,
-	Why:      "With two etcd members, or with several that Drover can't see, a reboot may cost the quorum. A reboot never replaces a server.",
-	Next:     "the servers reboot one after the other, and then the workers",
-	Options:  []Option{{text: "use 1 or 3 replicas with access to etcd, or remove spec.rollout.rebootAfter"}},
+	Name:           RequireQuorumForReboot,
+	Activity:       RollingOut,
+	SubjectRunbook: model.RunbookReboot,
+	Why:            "With two etcd members, or with several that Drover can't see, a reboot may cost the quorum. A reboot never replaces a server.",
+	Next:           "the servers reboot one after the other, and then the workers",
+	Options:        []Option{{text: "use 1 or 3 replicas with access to etcd, or remove spec.rollout.rebootAfter"}},
 	decide: func(v *view) (model.Decision, bool) {
 		problem := v.problemOfAll()
 		if problem == "" || len(v.toReboot()) == 0 {

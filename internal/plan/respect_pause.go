@@ -14,6 +14,7 @@ const RespectPause = "respect_pause"
 var respectPause = Rule{
 	Name:     RespectPause,
 	Activity: Pausing,
+	Runbook:  model.RunbookPause,
 	Why:      "A Cluster is paused for manual work or for a move to another management cluster. Simultaneous changes of etcd or of the hooks can destroy the cluster.",
 	Next:     "everything that the pause has interrupted continues",
 	Options:  []Option{{text: "end the pause: set spec.paused of the Cluster to false, or remove the annotation cluster.x-k8s.io/paused"}},

@@ -7,12 +7,13 @@ const RestartAllServersForRotation = "restart_all_servers_for_rotation"
 
 // restartAllServersForRotation ends a round. Earlier rules restart the servers, and replace those that have failed.
 var restartAllServersForRotation = Rule{
-	Name:     RestartAllServersForRotation,
-	Activity: Rotating,
-	Why:      "A server keeps its certificates, keys and token until RKE2 restarts.",
-	Next:     "the next round begins, or the workers restart",
-	Options:  []Option{{text: "repair the server that the message names", deletion: ", or delete its Machine"}},
-	priority: operating,
+	Name:           RestartAllServersForRotation,
+	Activity:       Rotating,
+	SubjectRunbook: model.RunbookRotationStuck,
+	Why:            "A server keeps its certificates, keys and token until RKE2 restarts.",
+	Next:           "the next round begins, or the workers restart",
+	Options:        []Option{{text: "repair the server that the message names", deletion: ", or delete its Machine"}},
+	priority:       operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationRestart) {
 			return pass()

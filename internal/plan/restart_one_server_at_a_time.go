@@ -15,6 +15,7 @@ const RestartOneServerAtATime = "restart_one_server_at_a_time"
 var restartOneServerAtATime = Rule{
 	Name:     RestartOneServerAtATime,
 	Activity: Restarting,
+	Runbook:  model.RunbookInPlaceFails,
 	Why:      "Each server that restarts lowers the failure tolerance. Two at once can cost the quorum.",
 	Next:     "load balancers stop sending clients to the server",
 	Options:  []Option{{text: "repair the servers with unhealthy members", deletion: ", or delete their Machines"}, {text: "end the pause of a Machine that is marked as restarting"}},

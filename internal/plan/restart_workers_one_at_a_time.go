@@ -11,10 +11,11 @@ const RestartWorkersOneAtATime = "restart_workers_one_at_a_time"
 
 // restartWorkersOneAtATime restarts the workers after the servers, and completes the rotation.
 var restartWorkersOneAtATime = Rule{
-	Name:     RestartWorkersOneAtATime,
-	Activity: Rotating,
-	Why:      "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
-	Next:     "the rotation is completed after the last worker",
+	Name:           RestartWorkersOneAtATime,
+	Activity:       Rotating,
+	SubjectRunbook: model.RunbookRotationStuck,
+	Why:            "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
+	Next:           "the rotation is completed after the last worker",
 	Options: []Option{
 		{text: "if the worker has failed, repair the worker", deletion: ", or delete its Machine"},
 		{text: "to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-rotation to its Node"},

@@ -12,8 +12,10 @@ const RestoreOnHost = "restore_on_host"
 // restoreOnHost decides every step of a restore without a bucket, so that no later rule deletes a server. The host
 // switches once at most: whatever goes wrong after the start ends the restore. The rules for restarts then end the change.
 var restoreOnHost = Rule{
-	Name:     RestoreOnHost,
-	Activity: Restoring,
+	Name:           RestoreOnHost,
+	Activity:       Restoring,
+	AwaitsRestart:  true,
+	SubjectRunbook: model.RunbookWithoutBucket,
 	Why: "The host has the only copy of the data, so it checks the snapshot and the token before the start, and keeps the present data until the restored server is healthy. " +
 		"A second attempt could lose data that the confirmation does not cover.",
 	Next: "the restore is completed, or the host goes back to its present data",

@@ -14,6 +14,7 @@ const ResumeUndoneDeletion = "resume_undone_deletion"
 var resumeUndoneDeletion = Rule{
 	Name:     ResumeUndoneDeletion,
 	Activity: Removing,
+	Runbook:  model.RunbookUnreachable,
 	Why: "A move to another management cluster undoes deletions. A server that is drained, or has lost its etcd member, " +
 		"would otherwise stay while another server leaves.",
 	Next:     "the Machine is deleted again, and the server leaves from the first step",

@@ -12,12 +12,13 @@ const RollBackOnlySingleServer = "roll_back_only_single_server"
 // rollBackOnlySingleServer restarts no host that may go back to its snapshot while another server shares its data. From
 // the restart on, wait_for_restart lets no server join.
 var rollBackOnlySingleServer = Rule{
-	Name:     RollBackOnlySingleServer,
-	Activity: Restarting,
-	Why:      "A host that restores a snapshot resets etcd. Other servers would keep their data, and become a second cluster.",
-	Next:     "the change is prepared again without a rollback, or the only server restarts",
-	Options:  []Option{{text: "remove the other servers, or remove spec.rollout.inPlace.restoreOnFailure"}},
-	priority: essential,
+	Name:           RollBackOnlySingleServer,
+	Activity:       Restarting,
+	SubjectRunbook: model.RunbookInPlaceFails,
+	Why:            "A host that restores a snapshot resets etcd. Other servers would keep their data, and become a second cluster.",
+	Next:           "the change is prepared again without a rollback, or the only server restarts",
+	Options:        []Option{{text: "remove the other servers, or remove spec.rollout.inPlace.restoreOnFailure"}},
+	priority:       essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.toChange() {
 			if !mayRollBack(m) {

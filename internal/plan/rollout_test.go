@@ -100,6 +100,9 @@ func TestRulesAreExplained(t *testing.T) {
 			t.Errorf("rule %q: %+v", r.Name, r)
 		}
 		seen[r.Name] = true
+		if r.Activity == "" || (r.Runbook == "") == (r.SubjectRunbook == "") {
+			t.Errorf("rule %s needs an Activity, and either a Runbook or a SubjectRunbook", r.Name)
+		}
 	}
 	for step := plan.ReplacementVotes; int(step) <= plan.Steps; step++ {
 		if step.String() == "" {

@@ -13,6 +13,7 @@ const StartFirstServerAlone = "start_first_server_alone"
 var startFirstServerAlone = Rule{
 	Name:     StartFirstServerAlone,
 	Activity: Adding,
+	Runbook:  model.RunbookNoJoin,
 	Why:      "Two first servers would start two separate clusters with the same name.",
 	Next:     "the other servers join one after the other",
 	Options: []Option{

@@ -10,11 +10,12 @@ const StartRestoredServer = "start_restored_server"
 // startRestoredServer creates the one server that starts with the restored data,
 // and replaces the server if the server never starts.
 var startRestoredServer = Rule{
-	Name:     StartRestoredServer,
-	Activity: Restoring,
-	Patience: stepPatience,
-	Why:      "Two servers that start with the restored data would become two separate clusters with the same name.",
-	Next:     "the Nodes of the previous servers are deleted; then the other servers join one after the other",
+	Name:           StartRestoredServer,
+	Activity:       Restoring,
+	Patience:       stepPatience,
+	SubjectRunbook: model.RunbookRestoreStuck,
+	Why:            "Two servers that start with the restored data would become two separate clusters with the same name.",
+	Next:           "the Nodes of the previous servers are deleted; then the other servers join one after the other",
 	Options: []Option{
 		{text: "check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)"},
 		{deletion: "delete a Machine that never starts; Drover creates another one"},

@@ -10,6 +10,7 @@ const StopLaterWaves = "stop_later_waves"
 var stopLaterWaves = Rule{
 	Name:     StopLaterWaves,
 	Activity: RollingOut,
+	Runbook:  model.RunbookWaveStopped,
 	Why: "After a rollback, or with a failed workload, a canary has healthy servers and nothing to do. " +
 		"The canary asks for an operator, so that the clusters of the later waves do not have to.",
 	Next: "the later waves begin when all earlier waves have been healthy for the soak time",

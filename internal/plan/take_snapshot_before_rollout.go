@@ -15,11 +15,12 @@ const TakeSnapshotBeforeRollout = "take_snapshot_before_rollout"
 // No snapshot is taken as long as the rollout can't begin, because the data would
 // be old when the rollout begins.
 var takeSnapshotBeforeRollout = Rule{
-	Name:     TakeSnapshotBeforeRollout,
-	Activity: RollingOut,
-	Patience: transferPatience,
-	Why:      "If a change damages the data of the cluster, only a snapshot from before the change restores the data.",
-	Next:     "outdated servers are replaced or changed in place, one after the other",
+	Name:           TakeSnapshotBeforeRollout,
+	Activity:       RollingOut,
+	Patience:       transferPatience,
+	SubjectRunbook: model.RunbookSnapshotsMissing,
+	Why:            "If a change damages the data of the cluster, only a snapshot from before the change restores the data.",
+	Next:           "outdated servers are replaced or changed in place, one after the other",
 	Options: []Option{
 		{text: "check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane"},
 		{text: "to continue without a snapshot, remove spec.rollout.snapshotBefore from the control plane"},

@@ -11,11 +11,12 @@ const TakeSnapshotBeforeRotation = "take_snapshot_before_rotation"
 
 // takeSnapshotBeforeRotation comes after the preparation, so that the data are recent.
 var takeSnapshotBeforeRotation = Rule{
-	Name:     TakeSnapshotBeforeRotation,
-	Activity: Rotating,
-	Patience: transferPatience,
-	Why:      "If a rotation loses a key, only a snapshot from before the rotation restores the Secrets.",
-	Next:     "the rotation starts",
+	Name:           TakeSnapshotBeforeRotation,
+	Activity:       Rotating,
+	Patience:       transferPatience,
+	SubjectRunbook: model.RunbookSnapshotsMissing,
+	Why:            "If a rotation loses a key, only a snapshot from before the rotation restores the Secrets.",
+	Next:           "the rotation starts",
 	Options: []Option{
 		{text: "check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane"},
 		{text: "to continue without a snapshot, set spec.skipSnapshot of the RKE2Rotation to true"},

@@ -12,11 +12,12 @@ const VerifyDataBeforeRestore = "verify_data_before_restore"
 // verifyDataBeforeRestore deletes no server before a copy of the data is known to
 // be complete and usable.
 var verifyDataBeforeRestore = Rule{
-	Name:     VerifyDataBeforeRestore,
-	Activity: Restoring,
-	Patience: transferPatience,
-	Why:      "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
-	Next:     afterConfirmation,
+	Name:           VerifyDataBeforeRestore,
+	Activity:       Restoring,
+	Patience:       transferPatience,
+	SubjectRunbook: model.RunbookRestoreStuck,
+	Why:            "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
+	Next:           afterConfirmation,
 	Options: []Option{
 		{text: "before the start, delete the RKE2Restore to cancel the restore or to choose other data: spec.source is immutable"},
 		{text: "after the start, " + supersede},

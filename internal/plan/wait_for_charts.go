@@ -20,10 +20,11 @@ const (
 // waitForCharts holds the next healthy server of a change in place. The first server does not wait,
 // and neither does an unhealthy server, because the change may be the repair.
 var waitForCharts = Rule{
-	Name:     WaitForCharts,
-	Activity: RollingOut,
-	Why:      "The first server with a new release upgrades RKE2's charts for the whole cluster, also the network plugin. A restart meanwhile would add a second outage.",
-	Next:     "the next server restarts",
+	Name:           WaitForCharts,
+	Activity:       RollingOut,
+	SubjectRunbook: model.RunbookChartNotReady,
+	Why:            "The first server with a new release upgrades RKE2's charts for the whole cluster, also the network plugin. A restart meanwhile would add a second outage.",
+	Next:           "the next server restarts",
 	Options: []Option{
 		{text: "correct what the message names, such as an image that can't be pulled"},
 		{text: "to continue without a chart, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-charts of the control plane"},

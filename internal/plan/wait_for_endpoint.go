@@ -16,6 +16,7 @@ const WaitForEndpoint = "wait_for_endpoint"
 var waitForEndpoint = Rule{
 	Name:     WaitForEndpoint,
 	Activity: Removing,
+	Runbook:  model.RunbookEndpointDown,
 	Why:      "The Machine controller drains through the control-plane endpoint. Without the endpoint, the timeout of a drain passes, and no pod is evicted.",
 	Step:     LoadBalancers,
 	Next:     "the Machine controller drains the Node",

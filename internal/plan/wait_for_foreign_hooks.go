@@ -14,6 +14,7 @@ const WaitForForeignHooks = "wait_for_foreign_hooks"
 var waitForForeignHooks = Rule{
 	Name:     WaitForForeignHooks,
 	Activity: Removing,
+	Runbook:  model.RunbookForeignHook,
 	Why:      "The owner of another hook may still need the node. Without the etcd member, the node can't reach the API.",
 	Step:     Drain,
 	Next:     "another voter leads and the member is removed",

@@ -20,6 +20,7 @@ const (
 var waitForHealthChecks = Rule{
 	Name:     WaitForHealthChecks,
 	Activity: RollingOut,
+	Runbook:  model.RunbookCheckFails,
 	Why:      "A change can break the workloads while all servers are Ready. Such a change must not reach further servers or clusters.",
 	Next:     "the rollout continues when all checks pass",
 	Options: []Option{

@@ -17,6 +17,7 @@ var waitForHostDeletion = Rule{
 	Name:     WaitForHostDeletion,
 	Activity: Removing,
 	Patience: stepPatience,
+	Runbook:  model.RunbookHostNotDeleted,
 	Why:      "Until the host is deleted, the server may still serve clients or join again. Two servers must never leave at the same time.",
 	Step:     Destruction,
 	Next:     "the Machine and its Node are gone, and the next server may leave",

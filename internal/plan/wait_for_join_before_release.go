@@ -20,6 +20,7 @@ const WaitForJoinBeforeRelease = "wait_for_join_before_release"
 var waitForJoinBeforeRelease = Rule{
 	Name:     WaitForJoinBeforeRelease,
 	Activity: Removing,
+	Runbook:  model.RunbookSeveralDeleted,
 	Why:      "A server that is released while joining can become a voter before the host is deleted, which costs the quorum.",
 	Step:     MemberRemoval,
 	Next:     "the Machine is released while a placeholder in etcd prevents a join; a server that joins before is removed like every other",

@@ -16,6 +16,7 @@ const WaitForLastingHealth = "wait_for_lasting_health"
 var waitForLastingHealth = Rule{
 	Name:     WaitForLastingHealth,
 	Activity: RollingOut,
+	Runbook:  model.RunbookCheckFails,
 	Why:      "A container in a crash loop is Ready for moments, and a workload may fail only some time after a change.",
 	Next:     "the change of the next server begins, or the rollout slot is released",
 	Options: []Option{

@@ -14,6 +14,8 @@ const WaitForMaintenanceWindow = "wait_for_maintenance_window"
 var waitForMaintenanceWindow = Rule{
 	Name:     WaitForMaintenanceWindow,
 	Activity: RollingOut,
+	Phrase:   RolloutWaits,
+	Runbook:  model.RunbookWindows,
 	Why: "Each server that is replaced or restarted interrupts clients and lowers the failure tolerance for a while. " +
 		"A replacement that has begun is finished, and repairs do not wait.",
 	Next: "outdated servers are replaced or changed in place, one after the other, while the window is open",

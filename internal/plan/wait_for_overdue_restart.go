@@ -13,10 +13,11 @@ const WaitForOverdueRestart = "wait_for_overdue_restart"
 // task reports through the API server of its own host, so a bad change can prevent every
 // result. The rules for failed and marked servers come before this rule.
 var waitForOverdueRestart = Rule{
-	Name:     WaitForOverdueRestart,
-	Activity: Restarting,
-	Why:      "A host whose API server does not start can't report. The server needs a repair or a replacement, and no other server may restart.",
-	Next:     "the change ends when the host reports, or when the Machine is deleted",
+	Name:           WaitForOverdueRestart,
+	Activity:       Restarting,
+	SubjectRunbook: model.RunbookInPlaceFails,
+	Why:            "A host whose API server does not start can't report. The server needs a repair or a replacement, and no other server may restart.",
+	Next:           "the change ends when the host reports, or when the Machine is deleted",
 	Options: []Option{
 		{text: "check RKE2 on the host: journalctl -u rke2-server (" + model.Manual + "operate/in-place-fails.md)"},
 		{deletion: "if the other servers have quorum, delete the Machine"},

@@ -12,12 +12,14 @@ const WaitForRestart = "wait_for_restart"
 // waitForRestart lets no server join or leave until the host has reported. The rule comes
 // before all rules that need etcd or the workload API, which the only server takes along.
 var waitForRestart = Rule{
-	Name:     WaitForRestart,
-	Activity: Restarting,
-	Why:      "Until its host reports, a restarting server can go down at any moment. A join or a removal at that time can cost the quorum.",
-	Next:     "the change ends when the host has reported and the server is healthy",
-	Options:  []Option{{text: "a restart that has begun can't be canceled; check the host if it does not report within spec.rollout.inPlace.healthTimeoutSeconds"}},
-	priority: essential,
+	Name:           WaitForRestart,
+	Activity:       Restarting,
+	AwaitsRestart:  true,
+	SubjectRunbook: model.RunbookInPlaceFails,
+	Why:            "Until its host reports, a restarting server can go down at any moment. A join or a removal at that time can cost the quorum.",
+	Next:           "the change ends when the host has reported and the server is healthy",
+	Options:        []Option{{text: "a restart that has begun can't be canceled; check the host if it does not report within spec.rollout.inPlace.healthTimeoutSeconds"}},
+	priority:       essential,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.switching()
 		if m == nil || m.Change.Overdue {

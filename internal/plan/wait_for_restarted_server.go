@@ -12,10 +12,11 @@ const WaitForRestartedServer = "wait_for_restarted_server"
 // waitForRestartedServer begins no further change before a restart has ended. The server
 // does not go down any more, so servers leave, and missing servers are created.
 var waitForRestartedServer = Rule{
-	Name:     WaitForRestartedServer,
-	Activity: Restarting,
-	Why:      "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
-	Next:     "the change ends, and the next server restarts",
+	Name:           WaitForRestartedServer,
+	Activity:       Restarting,
+	SubjectRunbook: model.RunbookInPlaceFails,
+	Why:            "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
+	Next:           "the change ends, and the next server restarts",
 	Options: []Option{
 		{text: "if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (" + model.Manual + "operate/in-place-fails.md)"},
 		{text: "repair the server (" + model.Manual + "operate/in-place-fails.md)", deletion: ", or delete its Machine if the other servers have quorum"},

@@ -11,6 +11,8 @@ const WaitForRolloutSlot = "wait_for_rollout_place"
 var waitForRolloutSlot = Rule{
 	Name:     WaitForRolloutSlot,
 	Activity: RollingOut,
+	Phrase:   RolloutWaits,
+	Runbook:  model.RunbookRolloutSlots,
 	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters. With waves, it reaches only the first wave.",
 	Next:     "the control plane takes a rollout slot, and its rollout begins",
 	Options: []Option{

@@ -16,11 +16,12 @@ const WaitForVirtualIP = "wait_for_virtual_ip"
 // waitForVirtualIP holds a server before its API server stops, until the server has dropped the address of kube-vip.
 // A server that restarts comes back with the address, and therefore does not wait for an heir.
 var waitForVirtualIP = Rule{
-	Name:     WaitForVirtualIP,
-	Activity: Removing,
-	Why:      "If the address of kube-vip is on a server whose API server stops, no client reaches the cluster.",
-	Step:     Quorum,
-	Next:     "another voter leads, then the member is removed or RKE2 restarts",
+	Name:           WaitForVirtualIP,
+	Activity:       Removing,
+	SubjectRunbook: model.RunbookVirtualIP,
+	Why:            "If the address of kube-vip is on a server whose API server stops, no client reaches the cluster.",
+	Step:           Quorum,
+	Next:           "another voter leads, then the member is removed or RKE2 restarts",
 	Options: []Option{
 		{text: "check the pods of kube-vip on the other servers, and their logs"},
 		{text: `to continue although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`},

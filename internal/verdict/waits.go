@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -53,20 +52,16 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 	return out
 }
 
-// patienceForWork returns the limit of a task. A host that restarts has a limit in the spec, which the planner reports.
+// patienceForWork returns the limit of a task, zero if the rule has none and does not decide.
 func (j *judge) patienceForWork(w *model.Wait) time.Duration {
-	if w.Rule == plan.RebootWorkersAfterServers || w.Rule == plan.RestoreOnHost {
+	switch rule := plan.Of(w.Rule); {
+	case rule.AwaitsRestart:
 		return RestartPatience
-	}
-	return cmp.Or(plan.Of(w.Rule).Patience, j.defaultPatience(w))
-}
-
-// defaultPatience returns the limit of a step whose rule has none, zero if the step does not decide.
-func (j *judge) defaultPatience(w *model.Wait) time.Duration {
-	switch {
+	case rule.Patience != 0:
+		return rule.Patience
 	case w.Rule != j.Decision.Rule, j.Decision.Action != nil:
 		return 0
-	case w.Rule == plan.WaitForRestart, w.Rule == plan.RestartWorkersOneAtATime && j.workerRestarts():
+	case w.Rule == plan.RestartWorkersOneAtATime && j.workerRestarts():
 		return RestartPatience
 	default:
 		return UsualPatience

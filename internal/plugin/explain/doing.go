@@ -13,7 +13,7 @@ const nodeDeleted = "the Node of a server was deleted"
 
 // doing returns the current operation as a phrase.
 func doing(s model.Observation, d model.Decision, e Explanation) string {
-	switch {
+	switch rule := plan.Of(d.Rule); {
 	case s.ControlPlane.Deleting || s.Cluster.Deleting:
 		return "being deleted"
 	case s.Restore != nil && !s.Restore.Started:
@@ -26,12 +26,12 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return nodeDeleted
 	case s.Rotation.Active():
 		return "rotating " + Subject(s.Rotation.What)
-	case d.Rule == plan.StartRotationWhenSettled:
-		return "a rotation is requested"
+	case rule.Phrase != "":
+		return rule.Phrase
 	case e.awaitsLastingHealth():
 		return confirming(s, e.Waits[0].Since)
-	case awaitsWindowOrSlot(d.Rule), e.Servers.NotBegun && e.Servers.Rollout == 1:
-		return "a rollout waits"
+	case e.Servers.NotBegun && e.Servers.Rollout == 1:
+		return plan.RolloutWaits
 	case rebootsHosts(s, d, e.Servers):
 		return "rebooting hosts"
 	case d.Rule == plan.RenewWorkerCertificates, d.Rule == plan.RebootWorkersAfterServers:
@@ -49,7 +49,7 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 	case d.Settled():
 		return withoutChange(e)
 	default:
-		return cmp.Or(string(plan.Of(d.Rule).Activity), "waiting") // a later release can have other rules
+		return cmp.Or(string(rule.Activity), "waiting") // a later release can have other rules
 	}
 }
 
