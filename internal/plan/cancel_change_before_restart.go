@@ -2,14 +2,9 @@ package plan
 
 import (
 	"slices"
-	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
-
-// CanceledRetry is how long Drover keeps a restart that never began, before the change is
-// prepared again.
-const CanceledRetry = 20 * time.Second
 
 // CancelChangeBeforeRestart is the name of the rule below.
 const CancelChangeBeforeRestart = "cancel_change_before_restart"

@@ -31,13 +31,3 @@ var keepQuorum = Rule{
 		return v.makeSafe(m, member)
 	},
 }
-
-// leavingMember returns the member of the Machine that is drained and waits for
-// us, false when there is no such Machine or etcd lists no member of it.
-func (v *view) leavingMember() (*model.Machine, model.Member, bool) {
-	if v.stage != drained {
-		return nil, model.Member{}, false
-	}
-	member, listed := v.MemberOf(v.leaver.Name)
-	return v.leaver, member, listed && v.ControlPlane.HasMembers()
-}

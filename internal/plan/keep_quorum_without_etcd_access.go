@@ -6,16 +6,6 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// provideAccess says how Drover gets access to the etcd members of a cluster of
-// the legacy kind.
-const provideAccess = "give Drover the CAs of etcd (" + model.Manual + "operate/external-datastore.md, clusters of the legacy kind)"
-
-// accessOptions are what an operator can do while Drover has no access to etcd.
-var accessOptions = []Option{
-	{text: "allow connections from the management cluster to port 9345 of the servers: Drover requests etcd's CAs from the servers at least every 10 minutes"},
-	{text: "or create the Secrets <cluster>-etcd and <cluster>-peer-etcd with the CAs (" + model.Manual + "operate/external-datastore.md)"},
-}
-
 // KeepQuorumWithoutEtcdAccess is the name of the rule below.
 const KeepQuorumWithoutEtcdAccess = "keep_quorum_without_etcd_access"
 

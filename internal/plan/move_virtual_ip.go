@@ -7,10 +7,6 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// maxReturns is how often Drover moves a virtual IP that returns. Each attempt interrupts the clients and restarts the
-// kube-vip of the holder.
-const maxReturns = 3
-
 // MoveVirtualIP is the name of the rule below.
 const MoveVirtualIP = "move_virtual_ip"
 
@@ -36,10 +32,6 @@ var moveVirtualIP = Rule{
 		}
 		return pass()
 	},
-}
-
-func (v *view) holdsVirtualIP(m *model.Machine) bool {
-	return m != nil && v.Cluster.VirtualIP != nil && v.Cluster.VirtualIP.Holder == m.Name
 }
 
 // heirsOf returns the servers that can take the virtual IP, the best one first. Another deleted server is an heir only

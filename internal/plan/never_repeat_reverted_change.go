@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"fmt"
-
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // NeverRepeatRevertedChange is the name of the rule that stops a rollout after a host has
 // reverted the change.
@@ -28,25 +24,4 @@ var neverRepeatRevertedChange = Rule{
 		}
 		return pass()
 	},
-}
-
-// reverted returns a Machine whose host has reverted the change to the current spec, nil for none.
-func (v *view) reverted() *model.Machine {
-	for _, m := range v.staying {
-		revertedDesired := m.Change != nil && m.Change.Step == model.StepEnded && m.Change.Desired
-		if revertedDesired && v.restartOf(m).mayBeReverted && v.ControlPlane.InPlace != model.InPlaceNever {
-			return m
-		}
-	}
-	return nil
-}
-
-func (v *view) revertedWait(m *model.Machine) model.Wait {
-	return model.Wait{
-		Cause: model.CauseFailed, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
-		Machine:       m.Name,
-		Message:       fmt.Sprintf("the host of Machine %s has reverted the change, and no server gets this change%s", m.Name, hostSays(m)),
-		Blockers:      []model.Blocker{v.controlPlaneBlocker("correct the spec, or set the spec back")},
-		NeedsOperator: true,
-	}
 }

@@ -88,3 +88,13 @@ func (r Rule) OptionsFor(s model.Observation, w model.Wait) []string {
 func MayEndByDeletion(w model.Wait) bool {
 	return w.Cause == model.CauseJoin || w.Offers(model.RemedyDeleteMachine) || w.Offers(model.RemedyRepairWorker)
 }
+
+// provideAccess says how Drover gets access to the etcd members of a cluster of
+// the legacy kind.
+const provideAccess = "give Drover the CAs of etcd (" + model.Manual + "operate/external-datastore.md, clusters of the legacy kind)"
+
+// accessOptions are what an operator can do while Drover has no access to etcd.
+var accessOptions = []Option{
+	{text: "allow connections from the management cluster to port 9345 of the servers: Drover requests etcd's CAs from the servers at least every 10 minutes"},
+	{text: "or create the Secrets <cluster>-etcd and <cluster>-peer-etcd with the CAs (" + model.Manual + "operate/external-datastore.md)"},
+}

@@ -2,17 +2,12 @@ package plan
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
 
-const (
-	// BlockedRetry is how long Drover waits before a blocked change is prepared for the second time.
-	BlockedRetry = model.BlockedRetry
-	// SlowPrepare is how long a host may prepare a change before the wait needs an operator.
-	SlowPrepare = 10 * time.Minute
-)
+// BlockedRetry is how long Drover waits before a blocked change is prepared for the second time.
+const BlockedRetry = model.BlockedRetry
 
 // PrepareChangeBeforeRestart is the name of the rule below.
 const PrepareChangeBeforeRestart = "prepare_change_before_restart"
@@ -62,10 +57,6 @@ func (v *view) isBlocked(m *model.Machine) bool {
 	}
 	isRepeated := c.Step == model.StepEnded && !v.restartOf(m).mayBeReverted
 	return c.State == model.ChangeBlocked || isRepeated
-}
-
-func preparesTooLong(m *model.Machine) bool {
-	return changeIs(m, model.StepPrepare, model.ChangeRunning) && m.Change.For >= SlowPrepare
 }
 
 func (v *view) notPrepared(m *model.Machine) model.Wait {

@@ -1,9 +1,6 @@
 package plan
 
-import (
-	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/quorum"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // RefuseNeedlessRestore is the name of the rule below.
 const RefuseNeedlessRestore = "refuse_needless_restore"
@@ -36,25 +33,4 @@ var refuseNeedlessRestore = Rule{
 		}
 		return do(model.RefuseRestore{Restore: r.Name, Why: cause + ": " + advice})
 	},
-}
-
-// needless returns why the restore of a member would lose data, and what to do after the
-// refusal. Both are empty if nothing shows such a loss.
-func (v *view) needless() (cause, advice string) {
-	var seen model.Survivors
-	if r := v.Restore; r.Survivors != nil && r.Survivors.Known {
-		seen = r.Survivors.Value
-	}
-	switch {
-	case seen.WithLeader != "" || v.seenWithQuorum():
-		return "etcd has quorum, and the cluster needs no restore", "for a later outage, create an RKE2Restore with another name"
-	case seen.Ahead != "":
-		return "the etcd member on Node " + seen.Ahead + " has newer data than the copy", "create an RKE2Restore with another name"
-	default:
-		return "", ""
-	}
-}
-
-func (v *view) seenWithQuorum() bool {
-	return v.Etcd.Members.Known && quorum.Has(v.Etcd.Members.Value).OK
 }

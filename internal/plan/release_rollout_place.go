@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"slices"
-
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // ReleaseRolloutSlot is the name of the rule below.
 const ReleaseRolloutSlot = "release_rollout_place"
@@ -25,45 +21,4 @@ var releaseRolloutSlot = Rule{
 		}
 		return do(model.ReleaseSlot{})
 	},
-}
-
-// mayReleaseSlot reports whether the slot is released once the earlier rules have found the health proven.
-func (v *view) mayReleaseSlot() bool {
-	if v.ControlPlane.Slot != model.SlotTaken || v.allowed.suspendsRollout() || !v.isSteady() {
-		return false
-	}
-	return !v.hasRolloutWork() || v.rolloutRests()
-}
-
-// isResting reports whether a hold, the topology or a closed window keeps the next server from being begun.
-func (v *view) isResting() bool {
-	c := &v.ControlPlane
-	return c.RolloutHeld != "" || v.Cluster.PendingVersion != "" || c.ClosedWindow != nil
-}
-
-// isSteady reports whether exactly the desired servers exist and are known to be healthy, and no server
-// joins, leaves or restarts.
-func (v *view) isSteady() bool {
-	if len(v.machines) != v.ControlPlane.Replicas || v.restarting != nil || v.reverted() != nil {
-		return false
-	}
-	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		return isToLeave(m) || !v.joined(m) || !v.IsHealthy(m)
-	})
-}
-
-// rolloutRests reports whether a rollout is held, by an operator or by the topology, or is outside of its
-// windows, and nothing has failed: no preparation, no snapshot, and no new server that was remediated.
-// What is running or unknown may fail.
-func (v *view) rolloutRests() bool {
-	if !v.isResting() || v.ControlPlane.Remediation.InProgress != nil {
-		return false
-	}
-	snapshotUnknown := v.RolloutSnapshot != nil && !v.RolloutSnapshot.Available.Known
-	if v.awaitsSnapshot() || snapshotUnknown || v.workerReboots() {
-		return false
-	}
-	return !slices.ContainsFunc(append(v.outdated(), v.toReboot()...), func(m *model.Machine) bool {
-		return m.Change != nil && m.Change.State != model.ChangeSucceeded
-	})
 }

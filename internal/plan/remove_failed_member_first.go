@@ -33,8 +33,3 @@ var removeFailedMemberFirst = Rule{
 		return pass()
 	},
 }
-
-// mayRemoveMemberOf reports whether neither a pause nor another removal comes first.
-func (v *view) mayRemoveMemberOf(m *model.Machine) bool {
-	return !m.Paused && v.removalOfAnother(m) == nil
-}

@@ -1,8 +1,6 @@
 package plan
 
-import (
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // RemovePreviousServersBeforeRestore is the name of the rule below.
 const RemovePreviousServersBeforeRestore = "remove_former_servers_before_restore"
@@ -40,19 +38,4 @@ var removePreviousServersBeforeRestore = Rule{
 		}
 		return v.removeWithoutDrain(v.machines, "restore "+r.Name+" replaces all servers")
 	},
-}
-
-// removeWithoutDrain deletes Machines at once, and waits until they are gone.
-func (v *view) removeWithoutDrain(machines []*model.Machine, why string) (model.Decision, bool) {
-	for _, m := range machines {
-		if !m.Deleting && !m.Paused {
-			return do(model.DeleteMachine{Machine: m.Name, Why: why})
-		}
-	}
-	for _, m := range machines {
-		if (m.PreDrainHook || m.PreTerminateHook) && !m.Paused {
-			return do(model.ReleasePreTerminateHook{Machine: m.Name})
-		}
-	}
-	return wait(v.lastMachines())
 }

@@ -2,17 +2,10 @@ package plan
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
 )
-
-// RemovalTimeout is how long RKE2 has to remove a member after the request. RKE2
-// usually needs less than a second. RKE2 does not remove the member for up to 45
-// seconds if the leaving server runs the removal controller and stops etcd first,
-// or if the server that ran the controller has just left.
-const RemovalTimeout = time.Second
 
 // RemoveMemberSafely is the name of the rule below.
 const RemoveMemberSafely = "remove_member_safely"

@@ -1,18 +1,9 @@
 package plan
 
 import (
-	"time"
-
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
 )
-
-// UnmatchedGrace is how long Drover must have found no Machine for a member
-// before the member is removed. A server that Drover did not name, because an older
-// release or another provider made it, is matched by its Node. On a slow network
-// the images of the kube-apiserver take minutes between the start of the member and
-// that Node.
-const UnmatchedGrace = 5 * time.Minute
 
 // RemoveUnmatchedMember is the name of the rule below.
 const RemoveUnmatchedMember = "remove_unmatched_member"

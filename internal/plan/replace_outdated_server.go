@@ -18,23 +18,3 @@ var replaceOutdatedServer = Rule{
 	Options:  []Option{{text: "correct the blockers: until then no replacement can be created"}},
 	decide:   (*view).replaceOutdated,
 }
-
-func (v *view) replaceOutdated() (model.Decision, bool) {
-	if !v.replacesAny() {
-		return pass()
-	}
-	if w, blocked := v.cannotReplace(); blocked {
-		return wait(w)
-	}
-	m := v.nextToDelete()
-	if w, refused := v.registrationRefused(); refused && (!m.Superseded || !v.isRepairedByChange(m)) {
-		return wait(w)
-	}
-	if v.ControlPlane.MaxSurge > 0 && (v.acceptsJoin() || !v.isRepairedByChange(m)) {
-		return v.create(model.Surge)
-	}
-	if data := v.Cluster.BootstrapData; !data.Known {
-		return wait(v.prerequisiteWait("the bootstrap data of the replacement could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"))
-	}
-	return do(model.DeleteMachine{Machine: m.Name, Why: outdatedReason(m)})
-}

@@ -45,10 +45,3 @@ var replacementBeforeDrain = Rule{
 		return v.makeSafe(m, member)
 	},
 }
-
-// neverBecameAServer reports whether the cluster has never answered and the
-// Machine has no Node: then there is no member list to ask for and nothing to
-// lose.
-func (v *view) neverBecameAServer(m *model.Machine) bool {
-	return !v.ControlPlane.Initialized && m.NodeName == ""
-}

@@ -55,18 +55,3 @@ func (v *view) notInPlace(m *model.Machine) model.Wait {
 		Message: fmt.Sprintf("Machine %s can't be changed in place, and the mode Require replaces no server: %s", m.Name, why),
 	}, model.CausePrerequisite, model.RemedyChangeSpec)
 }
-
-// replacesNone returns a wait if the mode, or a change that a host has reverted, forbids
-// every replacement for a change.
-func (v *view) replacesNone() (model.Wait, bool) {
-	if m := v.reverted(); m != nil {
-		return v.revertedWait(m), true
-	}
-	if v.ControlPlane.InPlace != model.InPlaceRequire {
-		return model.Wait{}, false
-	}
-	return forOperator(model.Wait{
-		Message:  "no server is replaced for a change: spec.rollout.inPlace.mode is Require",
-		Blockers: []model.Blocker{v.controlPlaneBlocker("delete the Machine of the server that does not work, or set spec.rollout.inPlace.mode to Prefer")},
-	}, model.CausePrerequisite, model.RemedyChangeSpec, model.RemedyDeleteMachine), true
-}

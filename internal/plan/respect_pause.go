@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"fmt"
-
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // RespectPause is the name of the rule below.
 const RespectPause = "respect_pause"
@@ -30,27 +26,4 @@ var respectPause = Rule{
 			NeedsOperator: true,
 		})
 	},
-}
-
-// unpause says what ends the pause of a Machine.
-const unpause = "remove the annotation cluster.x-k8s.io/paused from the Machine"
-
-// pausedWaits returns a wait for each paused Machine that is to leave or to be
-// replaced. Nothing else waits for those Machines.
-func (v *view) pausedWaits() []model.Wait {
-	var out []model.Wait
-	for _, m := range v.machines {
-		needsWork := isToLeave(m) || !m.UpToDate()
-		if !m.Paused || !needsWork {
-			continue
-		}
-		out = append(out, model.Wait{
-			Cause: model.CauseHold, Remedies: []model.WaitRemedy{model.RemedyResume},
-			Rule: respectPause.Name, Machine: m.Name,
-			Message:       fmt.Sprintf("Machine %s is paused and stays as it is", m.Name),
-			Blockers:      []model.Blocker{machineBlocker(m, unpause)},
-			NeedsOperator: true,
-		})
-	}
-	return out
 }

@@ -2,7 +2,9 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -215,4 +217,65 @@ func forOperator(w model.Wait, cause model.WaitCause, remedies ...model.WaitReme
 		return w
 	}
 	return w.Because(cause, remedies...)
+}
+
+// CanceledRetry is how long Drover keeps a restart that never began, before the change is
+// prepared again.
+const CanceledRetry = 20 * time.Second
+
+// SlowPrepare is how long a host may prepare a change before the wait needs an operator.
+const SlowPrepare = 10 * time.Minute
+
+func preparesTooLong(m *model.Machine) bool {
+	return changeIs(m, model.StepPrepare, model.ChangeRunning) && m.Change.For >= SlowPrepare
+}
+
+// replacesNone returns a wait if the mode, or a change that a host has reverted, forbids
+// every replacement for a change.
+func (v *view) replacesNone() (model.Wait, bool) {
+	if m := v.reverted(); m != nil {
+		return v.revertedWait(m), true
+	}
+	if v.ControlPlane.InPlace != model.InPlaceRequire {
+		return model.Wait{}, false
+	}
+	return forOperator(model.Wait{
+		Message:  "no server is replaced for a change: spec.rollout.inPlace.mode is Require",
+		Blockers: []model.Blocker{v.controlPlaneBlocker("delete the Machine of the server that does not work, or set spec.rollout.inPlace.mode to Prefer")},
+	}, model.CausePrerequisite, model.RemedyChangeSpec, model.RemedyDeleteMachine), true
+}
+
+// SlowCharts is how long RKE2's charts may take before the wait needs an operator.
+const SlowCharts = 10 * time.Minute
+
+// hasNotReturned is the wait for a host that has not reported since its reboot.
+func (v *view) hasNotReturned(m *model.Machine) model.Wait {
+	advice, remedies := v.wayOut(m)
+	if !m.Change.Overdue {
+		advice, remedies = repairHost, []model.WaitRemedy{model.RemedyRepairServer}
+	}
+	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not returned from its reboot, and no other host reboots", m.Name), advice),
+		model.CauseOverdue, remedies...)
+}
+
+const repairHost = "check the console of the host, and RKE2 (" + model.Manual + "operate/reboot.md)"
+
+// wayOut says what ends the wait for a server that has not come back from its restart.
+func (v *view) wayOut(m *model.Machine) (string, []model.WaitRemedy) {
+	repair := "repair RKE2 on the host (" + model.Manual + "operate/in-place-fails.md)"
+	if reboots(m) {
+		repair = repairHost
+	}
+	switch {
+	case v.restartOf(m).cause == forRotation:
+		return v.wayOutOfRotation(m)
+	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
+		return repair + ", or restore a snapshot (" + model.Manual + "operate/restore.md); do not delete the Machine, because etcd needs its member",
+			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyRestore}
+	case m.Change.Desired && !reboots(m):
+		return repair + ", or delete the Machine; if the change is the cause, set the spec back first",
+			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec, model.RemedyDeleteMachine}
+	default:
+		return repair + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine}
+	}
 }

@@ -47,13 +47,3 @@ func (v *view) notRestarted(m *model.Machine) model.Wait {
 		return w
 	}
 }
-
-// wayOutOfRotation says what ends the wait for a server that does not restart or come back. In a critical step, only a
-// server that is unreachable can leave without a replacement.
-func (v *view) wayOutOfRotation(m *model.Machine) (string, []model.WaitRemedy) {
-	if v.isSpare(m) && (v.allowed.permits(model.ClassJoin) || v.Unreachable(m)) {
-		return restartByHand + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRestartServer, model.RemedyDeleteMachine}
-	}
-	return restartByHand + ", or restore a snapshot; do not delete the Machine, because no replacement could join",
-		[]model.WaitRemedy{model.RemedyRestartServer, model.RemedyRestore}
-}

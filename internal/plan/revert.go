@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -129,4 +130,25 @@ func (v *view) isReplacedNext(m *model.Machine) bool {
 	return !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
 		return other != m && (!other.UpToDate() || v.IsUnhealthy(other))
 	})
+}
+
+// reverted returns a Machine whose host has reverted the change to the current spec, nil for none.
+func (v *view) reverted() *model.Machine {
+	for _, m := range v.staying {
+		revertedDesired := m.Change != nil && m.Change.Step == model.StepEnded && m.Change.Desired
+		if revertedDesired && v.restartOf(m).mayBeReverted && v.ControlPlane.InPlace != model.InPlaceNever {
+			return m
+		}
+	}
+	return nil
+}
+
+func (v *view) revertedWait(m *model.Machine) model.Wait {
+	return model.Wait{
+		Cause: model.CauseFailed, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
+		Machine:       m.Name,
+		Message:       fmt.Sprintf("the host of Machine %s has reverted the change, and no server gets this change%s", m.Name, hostSays(m)),
+		Blockers:      []model.Blocker{v.controlPlaneBlocker("correct the spec, or set the spec back")},
+		NeedsOperator: true,
+	}
 }

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -65,3 +66,107 @@ func (v *view) awaitsSnapshot() bool {
 }
 
 func isAvailable(s *model.RolloutSnapshot) bool { return s.Available.Known && s.Available.Value }
+
+// mayReleaseSlot reports whether the slot is released once the earlier rules have found the health proven.
+func (v *view) mayReleaseSlot() bool {
+	if v.ControlPlane.Slot != model.SlotTaken || v.allowed.suspendsRollout() || !v.isSteady() {
+		return false
+	}
+	return !v.hasRolloutWork() || v.rolloutRests()
+}
+
+// isResting reports whether a hold, the topology or a closed window keeps the next server from being begun.
+func (v *view) isResting() bool {
+	c := &v.ControlPlane
+	return c.RolloutHeld != "" || v.Cluster.PendingVersion != "" || c.ClosedWindow != nil
+}
+
+// rolloutRests reports whether a rollout is held, by an operator or by the topology, or is outside of its
+// windows, and nothing has failed: no preparation, no snapshot, and no new server that was remediated.
+// What is running or unknown may fail.
+func (v *view) rolloutRests() bool {
+	if !v.isResting() || v.ControlPlane.Remediation.InProgress != nil {
+		return false
+	}
+	snapshotUnknown := v.RolloutSnapshot != nil && !v.RolloutSnapshot.Available.Known
+	if v.awaitsSnapshot() || snapshotUnknown || v.workerReboots() {
+		return false
+	}
+	return !slices.ContainsFunc(append(v.outdated(), v.toReboot()...), func(m *model.Machine) bool {
+		return m.Change != nil && m.Change.State != model.ChangeSucceeded
+	})
+}
+
+// snapshotCause is for a snapshot that was requested and is not available.
+func snapshotCause(s *model.RolloutSnapshot) model.WaitCause {
+	if s.Available.Known {
+		return model.CauseFailing
+	}
+	return model.CauseWork
+}
+
+// needsHealth reports whether the next step of the rollout rests on the health: the begin of a healthy server for
+// a new change, or the release of the slot.
+func (v *view) needsHealth() bool {
+	if v.allowed.suspendsRollout() || v.announced() != nil || v.repairsByChange() {
+		return false
+	}
+	if v.mayReleaseSlot() {
+		return true
+	}
+	spreadsChange := v.hasRolloutWork() && !v.workerReboots() && !v.ControlPlane.HealthPolicy.Waived
+	return spreadsChange && !v.isResting() && v.reverted() == nil
+}
+
+// RequiredHealth returns how long the cluster must have been healthy before the next step of its rollout.
+func RequiredHealth(s model.Observation) time.Duration { return newView(&s).requiredHealth() }
+
+// requiredHealth returns the minimum of HealthyFor for the next step.
+func (v *view) requiredHealth() time.Duration {
+	policy := v.ControlPlane.HealthPolicy
+	afterChange := policy.AfterChange || slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
+		return m.UpToDate() && (!m.RebootDue || len(v.outdated()) > 0)
+	})
+	switch {
+	case v.mayReleaseSlot():
+		return policy.BeforeRelease
+	case v.lacksSlot(), !afterChange:
+		return 0
+	default:
+		return policy.BetweenServers
+	}
+}
+
+// missesWindow reports whether the restart of a server must not begin, because the window has closed.
+func (v *view) missesWindow(m *model.Machine) bool {
+	if v.ControlPlane.ClosedWindow == nil {
+		return false
+	}
+	if r := v.restartOf(m); r.cause == forRotation {
+		return v.Rotation.FollowsWindows && !r.urgent
+	}
+	return !v.isRepairedByChange(m)
+}
+
+func (v *view) rotationWindowWait() model.Wait {
+	w := v.windowWait()
+	w.Message = "the rotation waits for the next maintenance window, which opens on " + v.ControlPlane.ClosedWindow.Opening
+	w.Blockers = []model.Blocker{{
+		Kind: string(model.RotationOperation), Name: v.Rotation.Name, Unblock: "wait until the window opens, or set spec.followWindows of the RKE2Rotation to false",
+	}}
+	return w
+}
+
+func (v *view) windowWait() model.Wait {
+	closed := v.ControlPlane.ClosedWindow
+	return model.Wait{
+		Cause:    model.CauseWindow,
+		Message:  "the rollout waits for the next maintenance window, which opens on " + closed.Opening,
+		Blockers: []model.Blocker{v.controlPlaneBlocker("wait until the window opens, or change spec.rollout.windows")},
+		Recheck:  max(closed.OpensAt.Sub(v.Now), soon),
+	}
+}
+
+func (v *view) isStoppedByWave() bool {
+	return v.ControlPlane.Slot == model.SlotQueued && v.ControlPlane.Waves.WaitsFor.IsStopped
+}

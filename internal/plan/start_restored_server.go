@@ -1,8 +1,6 @@
 package plan
 
-import (
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // StartRestoredServer is the name of the rule below.
 const StartRestoredServer = "start_restored_server"
@@ -73,17 +71,4 @@ func (v *view) createRestoredServer() (model.Decision, bool) {
 		return wait(w)
 	}
 	return do(model.CreateMachine{Purpose: model.Restored, FailureDomain: v.nextFailureDomain()})
-}
-
-// cannotCreateRestored returns what prevents the creation of the restored server when the
-// previous servers are gone.
-func (v *view) cannotCreateRestored() (model.Wait, bool) {
-	if len(v.ControlPlane.ForeignMachines) > 0 {
-		return v.foreignMachines(), true
-	}
-	if len(v.machines) == 0 && v.WorkloadObserved() {
-		return v.restoreWait("a server still responds at the endpoint "+v.Cluster.Endpoint+" although no Machine exists",
-			"stop the server: two clusters would have the same endpoint"), true
-	}
-	return v.missingPrerequisite()
 }

@@ -52,11 +52,3 @@ var takeSnapshotBeforeRollout = Rule{
 		})
 	},
 }
-
-// snapshotCause is for a snapshot that was requested and is not available.
-func snapshotCause(s *model.RolloutSnapshot) model.WaitCause {
-	if s.Available.Known {
-		return model.CauseFailing
-	}
-	return model.CauseWork
-}

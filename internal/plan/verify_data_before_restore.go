@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"fmt"
-
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // VerifyDataBeforeRestore is the name of the rule below.
 const VerifyDataBeforeRestore = "verify_data_before_restore"
@@ -58,34 +54,4 @@ var verifyDataBeforeRestore = Rule{
 		}
 		return wait(w.Because(model.CauseWork, remedies...))
 	},
-}
-
-const afterConfirmation = "all servers are deleted, and a new server starts with the restored data; without a bucket, the only server restores the data itself"
-
-// supersede is the way out of a started restore. The deletion of its RKE2Restore ends nothing.
-const supersede = "if the restore can't finish, create another RKE2Restore, which supersedes this one"
-
-// restoreWait is a wait of the restore that needs an operator.
-func (v *view) restoreWait(reason, unblock string) model.Wait {
-	if isNew := !v.ControlPlane.Initialized && len(v.machines) == 0; isNew && !v.Restore.Started {
-		unblock += " (create the next RKE2Restore before you delete this one, or an empty cluster starts)"
-	}
-	return model.Wait{
-		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
-		Message:       fmt.Sprintf("restore %s of %s: %s", v.Restore.Name, v.Restore.Source, reason),
-		Blockers:      []model.Blocker{{Kind: "RKE2Restore", Name: v.Restore.Name, Unblock: unblock}},
-		NeedsOperator: true,
-		Recheck:       later,
-	}
-}
-
-// restoredServer returns the Machine that starts with the restored data, nil for
-// none.
-func (v *view) restoredServer() *model.Machine {
-	for _, m := range v.machines {
-		if m.Restored {
-			return m
-		}
-	}
-	return nil
 }

@@ -284,3 +284,7 @@ func (v *view) serversComeOrGo() bool {
 
 // isToLeave reports whether a Machine is being deleted, or is marked for a replacement.
 func isToLeave(m *model.Machine) bool { return m.Deleting || m.Unhealthy != nil }
+
+func (v *view) nothingToChange() bool {
+	return len(v.staying) == v.ControlPlane.Replicas && !v.hasRolloutWork()
+}

@@ -11,8 +11,6 @@ import (
 const (
 	// WaitForCharts is the name of the rule that waits for RKE2's charts.
 	WaitForCharts = "wait_for_charts"
-	// SlowCharts is how long RKE2's charts may take before the wait needs an operator.
-	SlowCharts = 10 * time.Minute
 	// chartsRecheck is longer than other short waits, because each observation reads the content of all charts.
 	chartsRecheck = 5 * time.Second
 )

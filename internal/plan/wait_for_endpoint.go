@@ -51,36 +51,3 @@ var waitForEndpoint = Rule{
 		return wait(w)
 	},
 }
-
-// outageLasts reports whether the endpoint has been down for long, and no new server is about to end the outage.
-func (v *view) outageLasts() bool {
-	outage := v.Cluster.EndpointOutage
-	isComing := func(m *model.Machine) bool { return m.NodeName == "" && v.joinTimeLeft(m) > 0 }
-	return outage != nil && outage.For >= model.FailureAfter && !slices.ContainsFunc(v.staying, isComing)
-}
-
-// withoutRoute adds to a wait for facts of the workload cluster that neither the endpoint nor a server responds. Many load
-// balancers drop a deleted Machine, so without a Machine that stays, the endpoint does not come back.
-func (v *view) withoutRoute(w model.Wait) model.Wait {
-	outage := v.Cluster.EndpointOutage
-	allDeleted := len(v.staying) == 0 && v.leaver != nil
-	endpointIsDown := outage != nil || allDeleted
-	if v.WorkloadObserved() || !endpointIsDown {
-		return w
-	}
-	if outage != nil {
-		w.Message += "; no server responds at its own address either (" + outage.Problem + ")"
-	}
-	w.NeedsOperator = w.NeedsOperator || allDeleted || v.outageLasts()
-	w.Blockers = append(w.Blockers, v.endpointBlocker("if a server still runs, let the endpoint lead to that server, "+
-		"or allow connections from the management cluster to port 6443 of the servers ("+model.Manual+"operate/unreachable.md)"))
-	return w.Because(model.CauseEndpoint, model.RemedyReconnect)
-}
-
-func (v *view) endpointBlocker(unblock string) model.Blocker {
-	b := model.Blocker{Kind: "control-plane endpoint", Name: v.Cluster.Endpoint, Unblock: unblock}
-	if outage := v.Cluster.EndpointOutage; outage != nil {
-		b.Since = v.Now.Add(-outage.For)
-	}
-	return b
-}

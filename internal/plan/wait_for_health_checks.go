@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -46,50 +45,4 @@ var waitForHealthChecks = Rule{
 		}
 		return wait(w)
 	},
-}
-
-// needsHealth reports whether the next step of the rollout rests on the health: the begin of a healthy server for
-// a new change, or the release of the slot.
-func (v *view) needsHealth() bool {
-	if v.allowed.suspendsRollout() || v.announced() != nil || v.repairsByChange() {
-		return false
-	}
-	if v.mayReleaseSlot() {
-		return true
-	}
-	spreadsChange := v.hasRolloutWork() && !v.workerReboots() && !v.ControlPlane.HealthPolicy.Waived
-	return spreadsChange && !v.isResting() && v.reverted() == nil
-}
-
-// failingChecks describes the first check that fails, or else the first one that waits for a rollout of its workload.
-func (v *view) failingChecks() string {
-	failing := slices.DeleteFunc(slices.Clone(v.FailingChecks), func(c model.FailingCheck) bool { return c.Progressing })
-	if len(failing) == 0 {
-		return fmt.Sprintf("health check %s does not pass yet: %s", v.FailingChecks[0].Name, v.FailingChecks[0].Problem)
-	}
-	text := fmt.Sprintf("health check %s fails: %s", failing[0].Name, failing[0].Problem)
-	if n := len(failing); n > 1 {
-		text += fmt.Sprintf(" (%d checks fail)", n)
-	}
-	return text
-}
-
-// Unhealthy returns why the desired servers and the health checks are not known to be healthy, empty if they are.
-func Unhealthy(s model.Observation) string {
-	v := newView(&s)
-	for _, m := range v.staying {
-		if w, unhealthy := v.unhealthyWait(m); unhealthy {
-			return w.Message
-		}
-	}
-	switch {
-	case v.reverted() != nil:
-		return v.revertedWait(v.reverted()).Message
-	case !v.isSteady():
-		return "a server joins, leaves or restarts"
-	case len(v.FailingChecks) > 0:
-		return v.failingChecks()
-	default:
-		return ""
-	}
 }

@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
@@ -61,13 +60,6 @@ var waitForJoinBeforeRelease = Rule{
 	},
 }
 
-// canBlockJoin reports whether a placeholder keeps the server out. An unmatched member
-// may show that the server has joined already.
-func (v *view) canBlockJoin(m *model.Machine) bool {
-	members := v.Etcd.Members.Value
-	return m.SeenFor >= model.FailureAfter && quorum.Join(members).OK && !slices.ContainsFunc(members, func(member model.Member) bool { return member.Machine == "" })
-}
-
 // unstartedMember returns a member that no Machine is known for because the member
 // has no name yet. A member gets its name within two seconds.
 func (v *view) unstartedMember() (model.Member, bool) {
@@ -77,20 +69,3 @@ func (v *view) unstartedMember() (model.Member, bool) {
 	}
 	return v.Etcd.Members.Value[i], true
 }
-
-// mayJoin reports whether the Machine's host may be about to join: the server has
-// never been seen in the cluster, and not too much time has passed. The host may
-// run before its infrastructure provider reports the host.
-func (v *view) mayJoin(m *model.Machine) bool {
-	_, listed := v.MemberOf(m.Name)
-	neverSeen := !listed && m.NodeName == ""
-	return neverSeen && !m.HostGone() && v.joinTimeLeft(m) > 0
-}
-
-// neverJoined reports whether a server has no Node and is too late to get one.
-func (v *view) neverJoined(m *model.Machine) bool {
-	return m.NodeName == "" && m.InfrastructureReady && v.joinTimeLeft(m) <= 0
-}
-
-// joinTimeLeft is how long the Machine's host may still take to join.
-func (v *view) joinTimeLeft(m *model.Machine) time.Duration { return model.JoinTime - m.SeenFor }

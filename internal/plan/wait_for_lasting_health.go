@@ -2,8 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"slices"
-	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -38,23 +36,4 @@ var waitForLastingHealth = Rule{
 			Blockers: []model.Blocker{v.clusterBlocker("wait; if containers restart again and again, set the spec back (" + model.Manual + "operate/health-checks.md)")},
 		})
 	},
-}
-
-// RequiredHealth returns how long the cluster must have been healthy before the next step of its rollout.
-func RequiredHealth(s model.Observation) time.Duration { return newView(&s).requiredHealth() }
-
-// requiredHealth returns the minimum of HealthyFor for the next step.
-func (v *view) requiredHealth() time.Duration {
-	policy := v.ControlPlane.HealthPolicy
-	afterChange := policy.AfterChange || slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
-		return m.UpToDate() && (!m.RebootDue || len(v.outdated()) > 0)
-	})
-	switch {
-	case v.mayReleaseSlot():
-		return policy.BeforeRelease
-	case v.lacksSlot(), !afterChange:
-		return 0
-	default:
-		return policy.BetweenServers
-	}
 }

@@ -39,17 +39,6 @@ var waitForMaintenanceWindow = Rule{
 	},
 }
 
-// missesWindow reports whether the restart of a server must not begin, because the window has closed.
-func (v *view) missesWindow(m *model.Machine) bool {
-	if v.ControlPlane.ClosedWindow == nil {
-		return false
-	}
-	if r := v.restartOf(m); r.cause == forRotation {
-		return v.Rotation.FollowsWindows && !r.urgent
-	}
-	return !v.isRepairedByChange(m)
-}
-
 // rotationAwaitsWindow reports whether the next step of an active rotation needs an open window.
 func (v *view) rotationAwaitsWindow() bool {
 	if !v.Rotation.Active() || !v.Rotation.FollowsWindows || v.announced() != nil {
@@ -64,24 +53,5 @@ func (v *view) rotationAwaitsWindow() bool {
 		return workers.Left > 0 && !workers.Busy && workers.Problem == ""
 	default:
 		return false
-	}
-}
-
-func (v *view) rotationWindowWait() model.Wait {
-	w := v.windowWait()
-	w.Message = "the rotation waits for the next maintenance window, which opens on " + v.ControlPlane.ClosedWindow.Opening
-	w.Blockers = []model.Blocker{{
-		Kind: string(model.RotationOperation), Name: v.Rotation.Name, Unblock: "wait until the window opens, or set spec.followWindows of the RKE2Rotation to false",
-	}}
-	return w
-}
-
-func (v *view) windowWait() model.Wait {
-	closed := v.ControlPlane.ClosedWindow
-	return model.Wait{
-		Cause:    model.CauseWindow,
-		Message:  "the rollout waits for the next maintenance window, which opens on " + closed.Opening,
-		Blockers: []model.Blocker{v.controlPlaneBlocker("wait until the window opens, or change spec.rollout.windows")},
-		Recheck:  max(closed.OpensAt.Sub(v.Now), soon),
 	}
 }

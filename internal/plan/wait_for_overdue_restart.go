@@ -53,35 +53,3 @@ var waitForOverdueRestart = Rule{
 func skipsRemediationTooLong(c *model.Change) bool {
 	return c.Overdue && c.SkipsRemediation && !c.Reboots
 }
-
-// hasNotReturned is the wait for a host that has not reported since its reboot.
-func (v *view) hasNotReturned(m *model.Machine) model.Wait {
-	advice, remedies := v.wayOut(m)
-	if !m.Change.Overdue {
-		advice, remedies = repairHost, []model.WaitRemedy{model.RemedyRepairServer}
-	}
-	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not returned from its reboot, and no other host reboots", m.Name), advice),
-		model.CauseOverdue, remedies...)
-}
-
-const repairHost = "check the console of the host, and RKE2 (" + model.Manual + "operate/reboot.md)"
-
-// wayOut says what ends the wait for a server that has not come back from its restart.
-func (v *view) wayOut(m *model.Machine) (string, []model.WaitRemedy) {
-	repair := "repair RKE2 on the host (" + model.Manual + "operate/in-place-fails.md)"
-	if reboots(m) {
-		repair = repairHost
-	}
-	switch {
-	case v.restartOf(m).cause == forRotation:
-		return v.wayOutOfRotation(m)
-	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
-		return repair + ", or restore a snapshot (" + model.Manual + "operate/restore.md); do not delete the Machine, because etcd needs its member",
-			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyRestore}
-	case m.Change.Desired && !reboots(m):
-		return repair + ", or delete the Machine; if the change is the cause, set the spec back first",
-			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec, model.RemedyDeleteMachine}
-	default:
-		return repair + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine}
-	}
-}

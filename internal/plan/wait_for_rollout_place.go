@@ -31,10 +31,6 @@ var waitForRolloutSlot = Rule{
 	},
 }
 
-func (v *view) isStoppedByWave() bool {
-	return v.ControlPlane.Slot == model.SlotQueued && v.ControlPlane.Waves.WaitsFor.IsStopped
-}
-
 func queueWait(waves model.Waves) model.Wait {
 	because := func(message string, b model.Blocker) model.Wait {
 		return model.Wait{Cause: model.CauseQueue, Message: message, Blockers: []model.Blocker{b}}

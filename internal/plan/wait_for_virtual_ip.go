@@ -59,13 +59,6 @@ var waitForVirtualIP = Rule{
 	},
 }
 
-func (v *view) unreadElection(m *model.Machine) model.Wait {
-	vip := v.Cluster.VirtualIP
-	w := v.virtualIPWait(m, "the holder is unknown: "+vip.Problem, v.clusterBlocker("let Drover read pods and Leases in the workload cluster"))
-	w.NeedsOperator = vip.HeldFor >= model.FailureAfter
-	return w
-}
-
 // unmatchedHolder is for a holder that may be the leaving server. A holder that is gone loses the Lease within seconds.
 func (v *view) unmatchedHolder(m *model.Machine) model.Wait {
 	vip := v.Cluster.VirtualIP
@@ -73,31 +66,4 @@ func (v *view) unmatchedHolder(m *model.Machine) model.Wait {
 		v.leaseBlocker("set vip_nodename of kube-vip 0.8 or later to the name of the Node, or delete the Lease if no kube-vip renews it"))
 	w.NeedsOperator = vip.HeldFor >= model.FailureAfter
 	return w
-}
-
-// awaitHeir is for a leaving server that holds the virtual IP.
-func (v *view) awaitHeir(m *model.Machine) (model.Decision, bool) {
-	vip := v.Cluster.VirtualIP
-	if vip.Returns >= maxReturns {
-		why := fmt.Sprintf("the address has returned to the server %d times", vip.Returns)
-		unblock := "repair kube-vip on the other servers, then remove the annotation controlplane.cluster.x-k8s.io/moved-from from the Lease"
-		return wait(forOperator(v.virtualIPWait(m, why, v.leaseBlocker(unblock)), model.CauseEndpoint, model.RemedyReconnect))
-	}
-	w := v.virtualIPWait(m, "the server holds the address, and kube-vip runs on no other healthy server",
-		v.leaseBlocker("wait until kube-vip runs on another server; if no pod starts there, run kube-vip as a DaemonSet on all servers"))
-	w.NeedsOperator = vip.HeldFor >= model.SlowJoin
-	return wait(w)
-}
-
-func (v *view) virtualIPWait(m *model.Machine, why string, blocker model.Blocker) model.Wait {
-	return model.Wait{
-		Cause: model.CauseEndpoint, Remedies: []model.WaitRemedy{model.RemedyReconnect},
-		Machine: m.Name, Message: fmt.Sprintf("Machine %s waits for the virtual IP: %s", m.Name, why),
-		Blockers: []model.Blocker{blocker}, Recheck: shortly,
-	}
-}
-
-func (v *view) leaseBlocker(unblock string) model.Blocker {
-	vip := v.Cluster.VirtualIP
-	return model.Blocker{Kind: "Lease", Name: vip.Namespace + "/" + vip.Lease, Since: v.Now.Add(-vip.HeldFor), Unblock: unblock}
 }
