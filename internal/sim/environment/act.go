@@ -72,6 +72,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	return true, out.breach
 }
 
+// carryOut has no default, so that the linter finds a Verb that has no effect.
 func (w *World) carryOut(c Choice, on, to int) outcome {
 	switch c.Verb {
 	case Create:
@@ -123,9 +124,11 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.takeSnapshot()
 	case PrepareChange, AnnounceRestart, DrainNode, RestartServer, AllowRemediation, EndChange:
 		return w.change(c, on)
-	default:
+	case StartRestore, RefuseRestore, DeletePreviousNodes, CompleteRestore:
 		return w.operate(c.Verb)
+	case Nothing, Finish: // the finalizer of the control plane is not part of a World
 	}
+	return outcome{}
 }
 
 func (w *World) setSlot(taken bool) outcome {

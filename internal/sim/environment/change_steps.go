@@ -212,6 +212,7 @@ func (s *Server) applyChange(k Kind) {
 	case UserDeletesStuck:
 		s.Machine = Deleting
 	default:
+		panic(noEffect(k))
 	}
 }
 
@@ -238,5 +239,6 @@ func (s *Server) sufferInChange(k Kind) {
 	case RestartSilencesNode:
 		s.Node = Unknown
 	default:
+		panic(noEffect(k))
 	}
 }

@@ -88,7 +88,7 @@ type Instruction struct {
 }
 
 // InstructionOf returns the Instruction for an action. A nil action is Nothing.
-func InstructionOf(a model.Action) Instruction {
+func InstructionOf(a model.Action) Instruction { //nolint:funlen // a table
 	switch a := a.(type) {
 	case nil:
 		return Instruction{}
@@ -130,13 +130,6 @@ func InstructionOf(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: BlockJoins}}
 	case model.AllowJoins:
 		return Instruction{Choice: Choice{Verb: AllowJoins}}
-	default:
-		return rolloutInstruction(a)
-	}
-}
-
-func rolloutInstruction(a model.Action) Instruction {
-	switch a := a.(type) {
 	case model.PrepareChange:
 		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: purposeOf(model.Change{Reboots: a.Reboots, Restores: a.Restores})}, machine: a.Machine}
 	case model.PrepareWorker:
@@ -159,10 +152,17 @@ func rolloutInstruction(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: TakeSlot}}
 	case model.ReleaseSlot:
 		return Instruction{Choice: Choice{Verb: ReleaseSlot}}
+	case model.AdvanceRotation:
+		return Instruction{Choice: Choice{Verb: AdvanceRotation, Step: stepOf(a.Step), Round: uint8(a.Round)}}
+	case model.CallSupervisor:
+		return Instruction{Choice: Choice{Verb: CallSupervisor}, machine: a.Machine}
+	case model.RestartWorker:
+		return Instruction{Choice: Choice{Verb: RestartWorker}}
+	case model.RefuseRotation:
+		return Instruction{Choice: Choice{Verb: RefuseRotation}}
+	case model.CompleteRotation:
+		return Instruction{Choice: Choice{Verb: CompleteRotation}}
 	default:
-		if o, ok := rotationInstruction(a); ok {
-			return o
-		}
 		panic(fmt.Sprintf("the model does not know the action %T", a))
 	}
 }

@@ -117,62 +117,6 @@ func (s *Server) canStillJoin() bool {
 	return s.Host == Unprovisioned || s.hostMayRun()
 }
 
-func (w *World) applyFault(st Step) { //nolint:funlen // a table
-	if fault, limited := FaultOf(st.Kind); limited {
-		w.FaultsLeft.spend(fault)
-	}
-	switch st.Kind {
-	case RemovalsStop:
-		w.RemovalsIgnored = true
-	case UserScalesUp:
-		w.Replicas++
-	case UserScalesDown:
-		w.Replicas--
-	case UserUpgrades:
-		w.outdateAll()
-	case UserDeletesAll:
-		w.WholeDeleted = true
-	case UserPauses:
-		w.Paused = true
-	case UserRestores, UserRestoresMember, UserRestoresOnHost, UserCancels, UserCancelsRollback, OtherClusterFound, NewerSnapshotFound, CopyDisappears, StorageFails:
-		w.applyOperation(st.Kind)
-	case CallFails, CallStopsHalfway, RotationTurnsImpossible, AnswerLost, WorkerFails, UserDeletesRotation, HostReboots:
-		w.applyRotation(st)
-	case EtcdResets:
-		w.resetEtcd(st.Server)
-	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet, UserTriesChange:
-		w.breakSpec(NoJoin + Defect(st.Kind-UserBreaksJoin))
-	case NodeOutlivesMachine, NodeInherited:
-		w.applyInheritance(st)
-	case UserChangesSurge:
-		w.Surge = 1 - w.Surge
-	case FirewallRefuses:
-		w.Firewall = true
-	case UserHolds:
-		w.Held = true
-	case UserForbidsInPlace:
-		w.InPlace = Never
-	case UserSwapsMode:
-		w.InPlace = Prefer + Require - w.InPlace
-	case WindowCloses:
-		w.Schedule.WindowClosed = true
-	case CheckFails:
-		w.Schedule.Gates.Failing = true
-	case ContainerRestarts:
-		w.Schedule.Gates.Proven = false
-	case SnapshotAges:
-		w.RolloutSnapshot = SnapshotMissing
-	case SlotGoesToAnother:
-		w.Schedule.SlotOffered = false
-	case PlaceholderExpires:
-		w.Placeholder = false
-	case ControllerRestarts:
-		w.forgetTimes()
-	default:
-		w.Servers[st.Server].suffer(st.Kind)
-	}
-}
-
 // resetEtcd makes a server the only member of etcd.
 func (w *World) resetEtcd(on int8) {
 	for i := range w.Servers {
@@ -235,6 +179,6 @@ func (s *Server) suffer(k Kind) {
 	case RestoreFails:
 		s.Joined = true // RKE2 does not try again
 	default:
-		s.sufferInChange(k)
+		panic(noEffect(k))
 	}
 }

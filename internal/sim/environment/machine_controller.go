@@ -177,6 +177,7 @@ func (w *World) applyMachine(st Step, s *Server) {
 			*s = Server{} // the next first server starts a new cluster
 		}
 	default:
+		panic(noEffect(st.Kind))
 	}
 }
 

@@ -76,6 +76,7 @@ func (w *World) applyInheritance(st Step) {
 	case PreviousNodeDisappears:
 		w.PreviousNode = NoPreviousNode
 	default:
+		panic(noEffect(st.Kind))
 	}
 }
 

@@ -185,5 +185,6 @@ func (w *World) applyJoin(st Step, s *Server) {
 	case APIResponds:
 		w.Initialized = true
 	default:
+		panic(noEffect(st.Kind))
 	}
 }

@@ -3,26 +3,7 @@ package environment
 import (
 	"cmp"
 	"slices"
-
-	"github.com/drover-project/drover/internal/model"
 )
-
-func rotationInstruction(a model.Action) (Instruction, bool) {
-	switch a := a.(type) {
-	case model.AdvanceRotation:
-		return Instruction{Choice: Choice{Verb: AdvanceRotation, Step: stepOf(a.Step), Round: uint8(a.Round)}}, true
-	case model.CallSupervisor:
-		return Instruction{Choice: Choice{Verb: CallSupervisor}, machine: a.Machine}, true
-	case model.RestartWorker:
-		return Instruction{Choice: Choice{Verb: RestartWorker}}, true
-	case model.RefuseRotation:
-		return Instruction{Choice: Choice{Verb: RefuseRotation}}, true
-	case model.CompleteRotation:
-		return Instruction{Choice: Choice{Verb: CompleteRotation}}, true
-	default:
-		return Instruction{}, false
-	}
-}
 
 // rotate carries out an action that only rotations have. rotationBreach checks the action.
 func (w *World) rotate(c Choice, on int) outcome {

@@ -148,6 +148,7 @@ func (w *World) applyRotation(st Step) {
 	case UserRestoresKeys:
 		w.applyOperation(UserRestores)
 	default:
+		panic(noEffect(st.Kind))
 	}
 }
 
