@@ -3,6 +3,8 @@ package explain
 import (
 	"strings"
 	"time"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
 // BlockingObject is an object that blocks a Machine, beyond what an Observation holds: a
@@ -22,6 +24,46 @@ type BlockingObject struct {
 	Stuck bool `json:"stuck,omitzero"`
 	// Unblock is what makes the object stop blocking.
 	Unblock string `json:"unblock"`
+}
+
+// firstStuck returns the kind and name of the first object that is Stuck, empty for none.
+func firstStuck(objects []BlockingObject) string {
+	for _, o := range objects {
+		if o.Stuck {
+			return o.Kind + " " + o.Name
+		}
+	}
+	return ""
+}
+
+// foreignHooks returns the foreign hooks that the Machine controller waits for.
+func foreignHooks(s model.Observation) []BlockingObject {
+	var out []BlockingObject
+	for _, m := range s.Machines {
+		switch {
+		case !m.Deleting:
+		case m.Phase == model.PhaseWaitingForPreDrain:
+			out = append(out, hookBlockingObjects(m, "pre-drain.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreDrain)...)
+		case m.Phase == model.PhaseWaitingForPreTerm:
+			out = append(out, hookBlockingObjects(m, "pre-terminate.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreTerminate)...)
+		}
+	}
+	return out
+}
+
+func hookBlockingObjects(m model.Machine, prefix string, hooks []model.Hook) []BlockingObject {
+	var out []BlockingObject
+	for _, h := range hooks {
+		owner := "the value names no owner"
+		if h.Owner != "" {
+			owner = "the owner is " + h.Owner
+		}
+		out = append(out, BlockingObject{
+			Machine: m.Name, Kind: "annotation", Name: prefix + "/" + h.Name, Why: "a foreign deletion hook; " + owner,
+			Since: m.PhaseSince, Stuck: true, Unblock: "the owner removes the annotation",
+		})
+	}
+	return out
 }
 
 // Denied is a request that an API server refused because of a missing

@@ -36,23 +36,28 @@ func (e Explanation) takesAdvice() bool {
 	return e.State == Blocked || e.State == Paused || verdict.IsPlanned(e.cause())
 }
 
-// expect records the faults that each change causes on purpose: a server that joins, leaves or restarts is not healthy.
-func (e *Explanation) expect(s model.Observation) {
-	if e.State != InProgress {
-		return
-	}
-	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
-	e.downOnPurpose = !s.WorkloadObserved() && (isDeleted || !s.ControlPlane.Initialized)
+// isUnhealthyOnPurpose reports whether a server joins, leaves or restarts.
+func isUnhealthyOnPurpose(s model.Observation, m model.Machine, v *verdict.Verdict) bool {
+	return m.IsInTransit() || IsStarting(s, m, v)
+}
+
+// expectedFaults returns the Machines and the UnhealthyComponents that a change makes unhealthy on purpose.
+func expectedFaults(s model.Observation, v *verdict.Verdict) []string {
+	var out []string
 	for _, m := range s.Machines {
-		if !m.IsInTransit() && !IsStarting(s, m, e.Verdict) {
-			continue
-		}
-		e.expected = append(e.expected, m.Name)
-		e.expected = append(e.expected, componentsOf(s, m)...)
-		if e.Verdict != nil && e.Verdict.Cause == model.CauseJoin && !m.Deleting {
-			e.isStarting = e.Action == "" && (len(e.Waits) == 0 || e.Waits[0].Cause == model.CauseUnhealthy)
+		if isUnhealthyOnPurpose(s, m, v) {
+			out = append(append(out, m.Name), componentsOf(s, m)...)
 		}
 	}
+	return out
+}
+
+// awaitsOnlyStart reports whether only the start of a new server is missing.
+func (e Explanation) awaitsOnlyStart(s model.Observation) bool {
+	awaitsJoin := e.Verdict != nil && e.Verdict.Cause == model.CauseJoin
+	hasOtherWork := e.Action != "" || (len(e.Waits) > 0 && e.Waits[0].Cause != model.CauseUnhealthy)
+	joins := func(m model.Machine) bool { return !m.Deleting && isUnhealthyOnPurpose(s, m, e.Verdict) }
+	return awaitsJoin && !hasOtherWork && slices.ContainsFunc(s.Machines, joins)
 }
 
 // isShortOutage reports whether neither the plugin nor the manager gets an answer, and no operator is needed yet.

@@ -11,22 +11,23 @@ import (
 // This file is for a status without a verdict, which CAPRKE2 or an earlier release of Drover has written. Such a
 // manager measures no progress, so the blocking objects have to show whether a wait ends.
 
-// judgeAsBefore sets the State, and marks the blockers.
-func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
-	e.State = stateWithoutVerdict(in, d, *e)
-	for i, w := range e.Waits {
-		if e.State == Blocked && stuck(in.Observation, w.Wait) {
-			e.Waits[i].Stuck = stuckBlockers(in.Observation, w.Wait, e.BlockingObjects)
+// judgeAsBefore finds the State, and marks the blockers.
+func (e Explanation) judgeAsBefore(s model.Observation, d model.Decision, waits []Wait, objects []BlockingObject) judgment {
+	state := e.stateWithoutVerdict(s, d, objects)
+	for i, w := range waits {
+		if state == Blocked && stuck(s, w.Wait) {
+			waits[i].Stuck = stuckBlockers(s, w.Wait, objects)
 		}
 	}
+	return judgment{state: state, waits: waits, objects: objects}
 }
 
-// blockAsBefore sets the State Blocked for a fault of etcd, unless the manager has reported a verdict.
-func (e *Explanation) blockAsBefore(runbook string) {
-	if e.Verdict == nil {
-		e.State = Blocked
-		e.Runbook = runbook
+// stateIn returns the State during an outage. A verdict has counted the outage already.
+func (j judgment) stateIn(o outage) State {
+	if o.kind == blockingOutage && j.verdict == nil && j.state != Paused {
+		return Blocked
 	}
+	return j.state
 }
 
 // runbookWithoutVerdict returns the runbook of a control plane that stateWithoutVerdict calls Blocked.
@@ -39,9 +40,9 @@ func runbookWithoutVerdict(d model.Decision) string {
 
 // stateWithoutVerdict returns the State. A control plane without a pending change is Settled
 // only if every server is healthy.
-func stateWithoutVerdict(in Input, d model.Decision, e Explanation) State {
+func (e Explanation) stateWithoutVerdict(s model.Observation, d model.Decision, objects []BlockingObject) State {
 	switch {
-	case d.Settled() && len(e.UnhealthyComponents)+len(e.UnhealthyMembers)+len(e.Health) > 0:
+	case d.Settled() && e.showsFault():
 		return Blocked
 	case d.Settled():
 		return Settled
@@ -49,7 +50,7 @@ func stateWithoutVerdict(in Input, d model.Decision, e Explanation) State {
 		return InProgress
 	}
 	first := d.Waits[0]
-	if stuck(in.Observation, first) || slices.ContainsFunc(in.BlockingObjects, func(o BlockingObject) bool { return o.Stuck && concerns(o, first) }) {
+	if stuck(s, first) || slices.ContainsFunc(objects, func(o BlockingObject) bool { return o.Stuck && concerns(o, first) }) {
 		return Blocked
 	}
 	return InProgress

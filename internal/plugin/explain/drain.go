@@ -40,22 +40,20 @@ func (e Explanation) writeDrains(p *page) {
 	}
 }
 
-// adviseOnDrains replaces the advice for a drain that waits, if the drain is about to end against a budget.
-func (e *Explanation) adviseOnDrains() {
+// optionsForDrain returns the options for a drain that waits and is about to end against a budget, nil for none.
+func (e Explanation) optionsForDrain() []string {
 	i := slices.IndexFunc(e.Drains, Drain.overridesBudget)
 	waitsForDrain := len(e.Waits) > 0 && e.Waits[0].Cause == model.CauseDrain
 	hasOtherProblem := e.isOutage || (e.State == Blocked && e.Verdict != nil && e.Verdict.Cause != model.CauseDrain)
-	if hasOtherProblem {
-		return
+	if i < 0 || !waitsForDrain || hasOtherProblem {
+		return nil
 	}
-	if i < 0 || e.State == Paused || !waitsForDrain {
-		return
-	}
-	e.Options = []string{
+	options := []string{
 		fmt.Sprintf("to let the drain wait for these pods, raise spec.machineTemplate.spec.deletion.nodeDrainTimeoutSeconds (%d) now, or set 0 for no limit", e.Drains[i].TimeoutSeconds),
 		"free the pods in time: add replicas, or change the PodDisruptionBudget",
 	}
 	if e.Drains[i].InPlace {
-		e.Options = append(e.Options, "to cancel the drain, hold the rollout or set the spec back")
+		return append(options, "to cancel the drain, hold the rollout or set the spec back")
 	}
+	return options
 }

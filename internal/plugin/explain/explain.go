@@ -156,8 +156,6 @@ type Explanation struct {
 	// restarts within the expected time. The text then omits the faults.
 	DownForRestart bool `json:"downForRestart,omitzero"`
 
-	// workerWaits are the warnings about workers that know no server that stays.
-	workerWaits []model.Wait
 	// obstacle names the first blocking object that will need an operator if it stays.
 	obstacle string
 	// expected are the Machines and the UnhealthyComponents that a change makes unhealthy on purpose.
@@ -196,161 +194,85 @@ type Wait struct {
 	Stuck []string `json:"stuck,omitzero"`
 }
 
-// Explain returns the Explanation.
+// Explain returns the Explanation. Each field is set once, and depends only on the fields above it.
 func Explain(in Input) Explanation {
-	s, d := in.Observation, in.Decision
-	hasOperation := s.Restore != nil || s.Rotation != nil || s.Cluster.Deleting
-	hasNewSpec := in.Forbidden && in.Reported.Stale
-	if hasOperation || hasNewSpec || len(changes(s)) > 0 {
-		in.Reported.Settled = false // such a status is older than the operation or change
-	}
-	if in.managerKnowsMore() {
-		d = reportedDecision(in.Reported, d)
-	}
-	if in.Forbidden {
-		d = in.withoutOwnOutage(d)
-	}
-	in.BlockingObjects = slices.Concat(foreignHooks(s), failedChanges(s, d), in.BlockingObjects)
+	s, d := in.Observation, in.decision()
+	objects := slices.Concat(foreignHooks(s), failedChanges(s, d), in.BlockingObjects)
+
+	// What is observed.
 	e := Explanation{
-		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane.Name, Version: s.ControlPlane.Version,
-		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), BlockingObjects: in.BlockingObjects, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
-		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
-		Rotation: rotation(in), Drains: in.Drains, Repairs: repairs(in),
+		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane.Name, Version: s.ControlPlane.Version, Now: s.Now,
+		Servers: servers(s, d), Leaving: leaving(s, d), Changes: changes(s), NotInPlace: notInPlace(s), Rotation: rotation(in), Drains: in.Drains,
+		Quorum: in.quorum(), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s), Repairs: repairs(in),
+		Warnings: in.Summary.Warnings, Notes: in.notes(), HasSlot: in.Summary.HasSlot,
+		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, obstacle: firstStuck(objects),
 	}
-	e.addSummary(in)
 	if e.Servers.Rollout > 0 {
 		e.ClosedWindow = s.ControlPlane.ClosedWindow
 	}
 	if in.Limited != "" {
 		e.Health = in.Reported.Health
 	}
-	if in.Forbidden && in.Reported.Etcd != nil {
-		e.Quorum = in.Reported.Etcd.line()
-	}
-	for _, w := range d.Waits {
-		if w.Rule != plan.OneServerLeavesAtATime {
-			e.Waits = append(e.Waits, Wait{Wait: in.Reported.withEvidence(w), Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why})
-		}
-	}
 	if upcoming := afterPause(in, d); upcoming.Action != nil {
 		e.Action = upcoming.Action.Describe()
 		e.Rule = upcoming.Rule
 	}
-	e.Servers.NotBegun = hasNotBegun(s, d, e.Servers)
-	if e.Servers.NotBegun || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
-		e.Servers.Method = "" // no server is begun
+
+	// Whether an operator is needed.
+	j := e.judge(in, d, objects)
+	outage := outageOf(in, j.state)
+	e.State = j.stateIn(outage)
+	e.Verdict = j.verdict
+	e.NeedsOperator = e.State == Blocked || e.State == Paused || len(e.Warnings) > 0
+	e.Runbook = cmp.Or(e.runbook(d, outage), in.Summary.Runbook)
+
+	// What Drover waits for. The advice for the whole cluster can overrule that of a wait.
+	advice := e.advise(in, d, j, outage)
+	e.Waits, e.BlockingObjects = j.agreeingWith(advice)
+
+	// Which faults are expected.
+	if e.State == InProgress {
+		e.DownForRestore = len(in.Denied) == 0 && downForRestore(s)
+		e.DownForRestart = downForRestart(s)
+		e.downOnPurpose = downOnPurpose(s)
+		e.expected = expectedFaults(s, e.Verdict)
+		e.isStarting = e.awaitsOnlyStart(s)
 	}
-	switch {
-	case len(in.Paused) > 0:
-		e.State = Paused
-		for i := range e.BlockingObjects {
-			e.BlockingObjects[i].Stuck = false
-		}
-	case in.Reported.Verdict == nil:
-		e.judgeAsBefore(in, d)
-	default:
-		e.showVerdict(in, d)
-	}
-	e.describe(in, d)
+
+	// What happens now, and what follows.
+	e.isOutage = outage.kind != noOutage
+	e.Doing = cmp.Or(outage.doing, doing(s, d, e))
+	e.Next = advice.next
+	e.Options = e.options(s, advice)
 	return e
 }
 
-// addSummary adds what status shows, and what the planner does not look at.
-func (e *Explanation) addSummary(in Input) {
-	e.HasSlot = in.Summary.HasSlot
-	e.Warnings = in.Summary.Warnings
-	e.Notes = slices.Clone(in.Summary.Notes)
+// notes returns the notes of the Summary, and what the planner does not look at.
+func (in Input) notes() []string {
+	out := slices.Clone(in.Summary.Notes)
 	for _, name := range in.Observation.ControlPlane.ForeignMachines {
-		e.Notes = append(e.Notes, "Machine "+name+" has the labels of a server, but is not counted, because the control plane does not own the Machine")
+		out = append(out, "Machine "+name+" has the labels of a server, but is not counted, because the control plane does not own the Machine")
 	}
-	if i := slices.IndexFunc(in.BlockingObjects, func(o BlockingObject) bool { return o.Stuck }); i >= 0 {
-		e.obstacle = in.BlockingObjects[i].Kind + " " + in.BlockingObjects[i].Name
-	}
+	return out
 }
 
-// describe adds the words and the advice for the State.
-func (e *Explanation) describe(in Input, d model.Decision) {
-	s := in.Observation
-	e.expect(s)
-	e.Doing = doing(s, d, *e)
-	e.Next, e.Options = e.next(in, d)
-	e.adviseOnVerdict(in)
-	e.Runbook = e.runbook(d)
-	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
-	e.DownForRestart = e.State == InProgress && downForRestart(s)
-	e.leadWithOutage(in)
-	if !e.takesAdvice() {
-		e.Options = nil
+// quorum returns the state of etcd in one line.
+func (in Input) quorum() string {
+	if in.Forbidden && in.Reported.Etcd != nil {
+		return in.Reported.Etcd.line()
 	}
-	// These two can't wait for the verdict.
-	e.adviseOnDrains()
-	e.adviseOnDrift(s)
-	e.NeedsOperator = e.State == Blocked || e.State == Paused || len(e.Warnings) > 0
-	e.Runbook = cmp.Or(e.Runbook, in.Summary.Runbook)
+	return quorumLine(in.Observation)
 }
 
-// managerKnowsMore reports whether the manager's decision replaces the plugin's own. The manager may read what the
-// operator can't, and only the manager knows how long a problem has lasted.
-func (in Input) managerKnowsMore() bool {
-	s, d := in.Observation, in.Decision
-	if _, held := in.Reported.UnknownBlockingObject(s, d); held {
-		return true
+// servers counts the servers, and finds the position of a rollout.
+func servers(s model.Observation, d model.Decision) Servers {
+	out := count(s)
+	out.NotBegun = hasNotBegun(s, d, out)
+	rotates := s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled
+	if out.Rollout > 0 && !out.NotBegun && !rotates {
+		out.Method = method(s)
 	}
-	// The wait for a restart needs only the Machine, which is newer than the status.
-	mayMissWait := in.Assumes && in.Reported.hasCurrentWaits()
-	isLimited := (in.Limited != "" || mayMissWait) && d.Rule != plan.WaitForRestart
-	if !s.ControlPlane.Initialized && !s.WorkloadObserved() && !in.Reported.Stale {
-		return true
-	}
-	dependsOnDuration := repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported) || leavesUnreachable(s, d, in.Reported)
-	return isLimited || dependsOnDuration
-}
-
-// leavesUnreachable reports whether both decisions wait for a deleted server whose etcd member is unreachable. Only the
-// manager knows whether that has lasted long enough for the server to go on.
-func leavesUnreachable(s model.Observation, own model.Decision, r Reported) bool {
-	if len(own.Waits) == 0 || len(r.Waits) == 0 || own.Waits[0].Cause != model.CauseUnreachable {
-		return false
-	}
-	m, _ := s.MachineByName(own.Waits[0].Machine)
-	_, unread := s.UnreadMember(&m)
-	return m.Deleting && unread && r.Waits[0].Machine == m.Name
-}
-
-// afterPause returns the decision at the end of a pause, and d for a control plane that is not paused or not fully visible.
-func afterPause(in Input, d model.Decision) model.Decision {
-	if d.Rule != plan.RespectPause || in.Limited != "" {
-		return d
-	}
-	in.Observation.Cluster.Paused = false
-	return plan.Decide(in.Observation)
-}
-
-// same returns the controller's wait by the same rule for the same Machine, the zero value for none.
-func (r Reported) same(w model.Wait) Wait {
-	for _, o := range r.Waits {
-		if o.Rule == w.Rule && o.Machine == w.Machine {
-			return o
-		}
-	}
-	return Wait{}
-}
-
-// reportedDecision returns the controller's decision as far as the status shows
-// it. The controller may see what the operator can't read.
-func reportedDecision(r Reported, own model.Decision) model.Decision {
-	switch {
-	case len(r.Waits) > 0:
-		d := model.Decision{Rule: r.Waits[0].Rule}
-		for _, w := range r.Waits {
-			d.Waits = append(d.Waits, w.Wait)
-		}
-		return d
-	case r.Settled:
-		return model.Decision{Rule: plan.Settled}
-	default:
-		return own
-	}
+	return out
 }
 
 // count counts the servers.
@@ -377,39 +299,6 @@ func count(s model.Observation) Servers {
 		out.Rollout = max(1, out.Desired-outdated)
 	case outdated > 0:
 		out.Rollout = max(1, out.Desired-outdated+1)
-	}
-	if out.Rollout > 0 {
-		out.Method = method(s)
-	}
-	return out
-}
-
-// foreignHooks returns the foreign hooks that the Machine controller waits for.
-func foreignHooks(s model.Observation) []BlockingObject {
-	var out []BlockingObject
-	for _, m := range s.Machines {
-		switch {
-		case !m.Deleting:
-		case m.Phase == model.PhaseWaitingForPreDrain:
-			out = append(out, hookBlockingObjects(m, "pre-drain.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreDrain)...)
-		case m.Phase == model.PhaseWaitingForPreTerm:
-			out = append(out, hookBlockingObjects(m, "pre-terminate.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreTerminate)...)
-		}
-	}
-	return out
-}
-
-func hookBlockingObjects(m model.Machine, prefix string, hooks []model.Hook) []BlockingObject {
-	var out []BlockingObject
-	for _, h := range hooks {
-		owner := "the value names no owner"
-		if h.Owner != "" {
-			owner = "the owner is " + h.Owner
-		}
-		out = append(out, BlockingObject{
-			Machine: m.Name, Kind: "annotation", Name: prefix + "/" + h.Name, Why: "a foreign deletion hook; " + owner,
-			Since: m.PhaseSince, Stuck: true, Unblock: "the owner removes the annotation",
-		})
 	}
 	return out
 }

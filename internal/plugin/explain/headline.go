@@ -175,9 +175,7 @@ func (e Explanation) problem() (model.Wait, string) {
 			blocker = w.Blockers[0].Kind + " " + w.Blockers[0].Name
 		}
 	}
-	if i := slices.IndexFunc(e.BlockingObjects, func(o BlockingObject) bool { return o.Stuck }); i >= 0 {
-		blocker = e.BlockingObjects[i].Kind + " " + e.BlockingObjects[i].Name
-	}
+	blocker = cmp.Or(firstStuck(e.BlockingObjects), blocker)
 	if v := e.Verdict; v != nil {
 		if v.Rule != w.Rule {
 			blocker = ""

@@ -8,44 +8,75 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
-// leadWithOutage puts a fault of the whole cluster before the current operation. The
-// advice of a rule is replaced, because such advice assumes that etcd works.
-func (e *Explanation) leadWithOutage(in Input) {
+// outageKind is what an outage means for the advice.
+type outageKind int
+
+const (
+	noOutage outageKind = iota
+	// notedOutage leaves the advice to the rules.
+	notedOutage
+	// lostContact replaces the advice of a rule that waits only for an answer.
+	lostContact
+	// blockingOutage needs an operator, and replaces all advice.
+	blockingOutage
+)
+
+// outage is a fault of the whole cluster, which is shown in place of the current operation.
+type outage struct {
+	kind           outageKind
+	doing, runbook string
+	advice         advice
+}
+
+// outageOf returns the first outage that applies.
+func outageOf(in Input, state State) outage {
 	s := in.Observation
 	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
 	hasStarted := s.ControlPlane.Initialized && len(s.Machines) > 0
 	if !hasStarted || isDeleted || s.Restore != nil {
-		return
+		return outage{}
 	}
-	operation := e.Doing
-	defer func() { e.isOutage = e.Doing != operation || e.Doing == nodeDeleted }()
 	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
-	case e.DownForRestart:
-		e.Doing = "the only server restarts"
+	case state == InProgress && downForRestart(s):
+		return outage{kind: notedOutage, doing: "the only server restarts"}
 	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
-		e.block(quorum.LostMessage, model.RunbookQuorumLost, "Drover continues when more than half of the voters work",
+		return blocking(quorum.LostMessage, model.RunbookQuorumLost, "Drover continues when more than half of the voters work",
 			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts ("+model.Manual+"operate/quorum-lost.md)",
 			"if too many servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)")
 	case s.Etcd.IsFull() && len(alarms) == 1:
-		e.block("etcd has the alarm "+model.AlarmNoSpace, model.RunbookAlarm, "etcd accepts writes again when no member has the alarm",
+		return blocking("etcd has the alarm "+model.AlarmNoSpace, model.RunbookAlarm, "etcd accepts writes again when no member has the alarm",
 			"follow the way out above; do not delete Machines, because a new server gets the same data")
 	case len(alarms) > 0:
-		e.block("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
+		return blocking("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
 			"remove the cause and disarm the alarm ("+model.Manual+"operate/quorum-lost.md#etcd-has-an-alarm)")
 	case in.refusal() != "":
-		e.block(in.refusal(), model.RunbookUnreachable, "Drover continues when the cause is corrected",
+		return blocking(in.refusal(), model.RunbookUnreachable, "Drover continues when the cause is corrected",
 			"correct the kubeconfig, or what the cluster replies ("+model.RunbookUnreachable+"#a-refused-kubeconfig)")
 	case (in.Forbidden || len(in.Denied) > 0) && !in.Reported.AvailableUnknown:
 		// Only a permission is missing.
 	case !s.WorkloadObserved():
-		e.Doing = "the workload cluster is unreachable"
-		e.adviseOnContact()
+		return withoutContact("the workload cluster is unreachable")
 	case s.Cluster.EndpointOutage != nil:
-		e.Doing = "the control-plane endpoint does not respond"
+		return outage{kind: notedOutage, doing: "the control-plane endpoint does not respond"}
 	case s.ControlPlane.HasMembers() && !q.Confirmed:
-		e.Doing = "the quorum of etcd is unknown"
-		e.adviseOnContact()
+		return withoutContact("the quorum of etcd is unknown")
 	}
+	if slices.ContainsFunc(s.Machines, lostNode) {
+		return outage{kind: notedOutage, doing: nodeDeleted}
+	}
+	return outage{}
+}
+
+func blocking(doing, runbook, next string, options ...string) outage {
+	return outage{kind: blockingOutage, doing: doing, runbook: runbook, advice: keepMachines(next, options...)}
+}
+
+func withoutContact(doing string) outage {
+	return outage{kind: lostContact, doing: doing, advice: keepMachines("Drover continues when a server responds",
+		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
+		"check the network, the load balancer, and whether a host has another address ("+model.Manual+"operate/unreachable.md)",
+		"if the servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)",
+	)}
 }
 
 // refusal returns what Drover does not accept, empty for nothing. Only the manager limits replies, and a viewer can't
@@ -60,31 +91,10 @@ func (in Input) refusal() string {
 	return ""
 }
 
-// adviseOnContact replaces the advice of a rule that waits only for an answer. That advice may be to delete a Machine.
-func (e *Explanation) adviseOnContact() {
-	cause := model.CauseUnreachable
-	if len(e.Waits) > 0 {
-		cause = e.Waits[0].Cause
-	}
-	needsAnswer := cause == model.CauseUnreachable || cause == model.CauseEndpoint
-	if e.State == Paused || e.Action != "" || !needsAnswer {
-		return
-	}
-	e.Next = "Drover continues when a server responds"
-	e.keepMachines(
-		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
-		"check the network, the load balancer, and whether a host has another address ("+model.Manual+"operate/unreachable.md)",
-		"if the servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)",
-	)
-}
-
-func (e *Explanation) block(doing, runbook, next string, options ...string) {
-	e.Doing = doing
-	if e.State != Paused {
-		e.Next = next
-		e.keepMachines(options...)
-		e.blockAsBefore(runbook)
-	}
+// downOnPurpose reports whether the workload cluster is not read before its start or during its deletion.
+func downOnPurpose(s model.Observation) bool {
+	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
+	return !s.WorkloadObserved() && (isDeleted || !s.ControlPlane.Initialized)
 }
 
 // downForRestore reports whether the workload cluster is unreachable between the start of a

@@ -146,13 +146,6 @@ func fullEtcd(s *model.Observation, desired int64) Repair {
 	}
 }
 
-// adviseOnDrift replaces the advice for an unhealthy or unreachable server, which may be to delete its Machine.
-func (e *Explanation) adviseOnDrift(s model.Observation) {
-	if e.State != Paused && slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return m.Drift.Disrupts() }) {
-		e.Options = []string{"follow the way out above; do not delete the Node of a Machine"}
-	}
-}
-
 func (e Explanation) writeRepairs(p *page) {
 	for i, r := range e.Repairs {
 		if i == mostBlockingObjects {

@@ -16,41 +16,77 @@ var states = map[verdict.State]State{
 	verdict.Settled: Settled, verdict.Progressing: InProgress, verdict.Waiting: InProgress, verdict.NeedsOperator: Blocked,
 }
 
-// showVerdict sets the State, and marks what needs the operator.
-func (e *Explanation) showVerdict(in Input, d model.Decision) {
-	v := *in.Reported.Verdict
-	needsOperator := func(w model.Wait) bool { return w.NeedsOperator || in.Reported.same(w).NeedsOperator }
+// judgment is the State, with the waits and blocking objects marked that need the operator.
+type judgment struct {
+	state   State
+	verdict *verdict.Verdict
+	waits   []Wait
+	objects []BlockingObject
+	// workerWaits are the warnings about workers that know no server that stays.
+	workerWaits []model.Wait
+}
+
+// judge finds out whether an operator is needed. It changes the marks of the objects.
+func (e Explanation) judge(in Input, d model.Decision, objects []BlockingObject) judgment {
+	var waits []Wait
+	for _, w := range d.Waits {
+		if w.Rule != plan.OneServerLeavesAtATime {
+			waits = append(waits, Wait{Wait: in.Reported.withEvidence(w), Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why})
+		}
+	}
+	switch {
+	case len(in.Paused) > 0:
+		for i := range objects {
+			objects[i].Stuck = false
+		}
+		return judgment{state: Paused, waits: waits, objects: objects}
+	case in.Reported.Verdict == nil:
+		return e.judgeAsBefore(in.Observation, d, waits, objects)
+	default:
+		return e.judgeByVerdict(in, d, waits, objects)
+	}
+}
+
+// judgeByVerdict follows the manager's verdict, or the plugin's own if that is newer.
+func (e Explanation) judgeByVerdict(in Input, d model.Decision, waits []Wait, objects []BlockingObject) judgment {
 	problems := slices.Clone(e.Health)
 	for _, row := range e.UnhealthyMembers {
 		problems = append(problems, row.label()+" "+row.Health)
 	}
 	own := verdict.Judge(verdict.Input{Observation: in.Observation, Decision: d, Unready: strings.Join(problems, "; ")})
+	v := *in.Reported.Verdict
+	needsOperator := func(w model.Wait) bool { return w.NeedsOperator || in.Reported.same(w).NeedsOperator }
 	if in.Forbidden {
 		v = in.storedVerdict(d)
 	} else if in.overtakes(d, own) {
 		v = own.Verdict
 		needsOperator = func(w model.Wait) bool { return slices.Contains(own.Rules, w.Rule) }
 	}
-	e.Verdict = &v
-	e.workerWaits = slices.DeleteFunc(own.Waits, func(w model.Wait) bool { return w.Cause != model.CauseWorker })
-	e.State = cmp.Or(states[v.State], InProgress)
-	for i := range e.Waits {
-		e.Waits[i].NeedsOperator = e.State == Blocked && needsOperator(e.Waits[i].Wait)
+	state := cmp.Or(states[v.State], InProgress)
+	for i, w := range waits {
+		waits[i].NeedsOperator = state == Blocked && needsOperator(w.Wait)
 	}
-	e.markStuck(in.Observation)
+	markStuck(in.Observation, waits, objects)
+	workerWaits := slices.DeleteFunc(own.Waits, func(w model.Wait) bool { return w.Cause != model.CauseWorker })
+	return judgment{state: state, verdict: &v, waits: waits, objects: objects, workerWaits: workerWaits}
 }
 
 // markStuck marks the blocking objects and blockers of the waits that need an operator, and no others.
-func (e *Explanation) markStuck(s model.Observation) {
-	for i, o := range e.BlockingObjects {
+func markStuck(s model.Observation, waits []Wait, objects []BlockingObject) {
+	for i, o := range objects {
 		isStuck := func(w Wait) bool { return w.NeedsOperator && w.Cause != model.CauseHold && concerns(o, w.Wait) }
-		e.BlockingObjects[i].Stuck = o.Stuck && slices.ContainsFunc(e.Waits, isStuck)
+		objects[i].Stuck = o.Stuck && slices.ContainsFunc(waits, isStuck)
 	}
-	for i, w := range e.Waits {
+	for i, w := range waits {
 		if w.NeedsOperator {
-			e.Waits[i].Stuck = stuckBlockers(s, w.Wait, e.BlockingObjects)
+			waits[i].Stuck = stuckBlockers(s, w.Wait, objects)
 		}
 	}
+}
+
+// showsFault reports whether a member, a component or a reported condition is not healthy.
+func (e Explanation) showsFault() bool {
+	return len(e.UnhealthyMembers)+len(e.UnhealthyComponents)+len(e.Health) > 0
 }
 
 // concerns reports whether a blocking object belongs to a wait.
@@ -60,42 +96,8 @@ func concerns(o BlockingObject, w model.Wait) bool {
 	})
 }
 
-// adviseOnVerdict replaces the advice for the current step, if the problem is not that step.
-func (e *Explanation) adviseOnVerdict(in Input) {
-	v := e.Verdict
-	if v == nil {
-		return
-	}
-	isStep := slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.NeedsOperator })
-	isHidden := e.State == Blocked && !isStep
-	switch {
-	case v.Cause == model.CauseUnreachable && !slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Cause == v.Cause }):
-		e.Next = "Drover continues when the manager reaches the cluster"
-		e.keepMachines("check the network between the manager and the cluster (" + model.Manual + "operate/unreachable.md); do not delete Machines")
-	case v.Cause == model.CauseHold && v.Rule != plan.HoldRollout:
-		e.keepMachines("end the pause; do not delete a paused Machine, which may be moving to another management cluster")
-	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
-		e.Options = []string{"ask the owner of the hook", "if the owner is gone permanently: kubectl annotate machine NAME ANNOTATION-"}
-	case v.Cause == model.CauseWorker:
-		e.Next = "Drover does not wait for the worker"
-		e.Options = nil
-		for _, w := range e.workerWaits {
-			e.Options = append(e.Options, w.Machine+": "+w.Blockers[0].Unblock)
-		}
-	case isHidden && v.Cause == model.CausePrerequisite && len(e.Waits) == 0:
-		e.Next = "running servers are not affected, but no server can be added or replaced"
-		e.keepMachines("correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile")
-	case isHidden && v.Cause == model.CauseFailing:
-		e.Options = []string{"correct the cause of the failure: Drover keeps trying (" + model.Manual + "operate/verdict.md#retries)"}
-	case isHidden:
-		if options := e.optionsOf(v.Rule, in); len(options) > 0 {
-			e.Options = options
-		}
-	}
-}
-
 // runbook returns the URL of the page about what needs the operator, empty if nothing does.
-func (e *Explanation) runbook(d model.Decision) string {
+func (e Explanation) runbook(d model.Decision, o outage) string {
 	switch {
 	case e.State == Paused:
 		return model.RunbookPause
@@ -103,6 +105,8 @@ func (e *Explanation) runbook(d model.Decision) string {
 		return ""
 	case e.Verdict != nil:
 		return e.Verdict.Runbook()
+	case o.kind == blockingOutage:
+		return o.runbook
 	default:
 		return runbookWithoutVerdict(d)
 	}
