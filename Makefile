@@ -251,6 +251,27 @@ unit: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests that
 	go -C lab test $(TEST_FLAGS) $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
 	@$(LIST_SKIPPED)
 
+# The race detector needs cgo, and compiles all dependencies once more. The large explorations would take hours with it.
+RACE_TEST = CGO_ENABLED=1 go test -race $(TEST_FLAGS)
+
+.PHONY: race
+race: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests of the packages with goroutines or locks with the race detector
+	$(RACE_TEST) $$(scripts/concurrent-packages.sh | grep -v ^./internal/sim/)
+	$(RACE_TEST) -short $$(scripts/concurrent-packages.sh | grep ^./internal/sim/)
+	@$(LIST_SKIPPED)
+
+RACE_SCENARIO ?= scale-3-1-3
+
+.PHONY: race-scenario
+race-scenario: laboratory race-manager ## Play RACE_SCENARIO with a manager that has the race detector
+	$(BIN)/lab scenario run --provider race $(RACE_SCENARIO)
+
+.PHONY: race-manager
+race-manager: providers
+	@rm -rf $(BIN)/providers/race && cp -r $(BIN)/providers/drover $(BIN)/providers/race
+	@sed -i 's|{BIN}/drover|{DIR}/drover|' $(BIN)/providers/race/provider.yaml
+	@CGO_ENABLED=1 $(PROGRESS) "building the manager with the race detector" go build -race -o $(BIN)/providers/race/drover ./cmd/drover
+
 .PHONY: provider-crds
 provider-crds:
 	@scripts/provider-crds.sh $(BIN)/provider-crds

@@ -35,7 +35,7 @@ func listCommand() *cobra.Command {
 
 func runCommand(start harness.StartFunc) *cobra.Command {
 	var all, tables bool
-	var html, results, releases string
+	var html, results, releases, provider string
 	var release harness.UserRelease
 	c := &cobra.Command{
 		Use: "run NAME...", Short: "Run scenarios, each in a lab of its own", SilenceUsage: true,
@@ -50,6 +50,9 @@ func runCommand(start harness.StartFunc) *cobra.Command {
 			if err == nil {
 				scenarios, err = useComponents(&release, scenarios, all)
 			}
+			if err == nil {
+				err = useProvider(provider, scenarios)
+			}
 			if err != nil {
 				return err
 			}
@@ -63,6 +66,7 @@ func runCommand(start harness.StartFunc) *cobra.Command {
 	}
 	c.Flags().StringVar(&results, "results", "", "append the outcome of each scenario to this file, as a line of JSON")
 	c.Flags().StringVar(&releases, ReleasesFlag, "", ReleasesUsage)
+	c.Flags().StringVar(&provider, "provider", "", "run this build of Drover: a name in bin/providers, or the path of such a directory")
 	release.AddFlags(c.Flags())
 	c.Flags().StringVar(&release.Infrastructure, harness.InfrastructureFlag, "",
 		"directory with infrastructure-components.yaml and metadata.yaml, for a scenario that installs that provider")
@@ -82,4 +86,18 @@ func chosen(all bool, names []string) ([]harness.Scenario, error) {
 		return nil, fmt.Errorf("name the scenarios to run, or give --all; `lab scenario list` shows them")
 	}
 	return Find(names...)
+}
+
+// useProvider gives the scenarios another build of Drover, "" for the usual one.
+func useProvider(provider string, scenarios []harness.Scenario) error {
+	if provider == "" {
+		return nil
+	}
+	for i, s := range scenarios {
+		if s.Setup.Provider != "" || s.Setup.Nodes > 0 || s.Start != nil {
+			return fmt.Errorf("scenario %s chooses its provider itself; leave out --provider", s.Name)
+		}
+		scenarios[i].Setup.Provider = provider
+	}
+	return nil
 }

@@ -75,6 +75,7 @@ func (r *Run) playOne(ctx context.Context, s Scenario, o Options) (err error) {
 		err = s.Lacks
 	} else if r.Dir, err = os.MkdirTemp("", "lab-"+s.Name+"-"); err == nil {
 		err = r.inLab(ctx, r.Dir, o.Start, s)
+		r.checkRaces()
 		if !s.WithoutModel {
 			r.followTraces(ctx)
 		}
