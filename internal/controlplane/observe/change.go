@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"fmt"
 	"time"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -54,31 +53,5 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 		Desired: isDesired, Reboots: r.Reboots(), Restores: r.Restores(), RestoresOnFailure: r.RestoresOnFailure,
 		OnlyRenews:       r.OnlyRenews() && r.LeadsTo(from, s.ControlPlane),
 		SkipsRemediation: restart.SkipsRemediation(m),
-	}
-}
-
-// changeAges adds the steps of the changes in place to the states whose age is measured. Call the result after the
-// measurement: it sets Late and Overdue from the age of the step.
-func changeAges(s *scope.Scope, observed *model.Observation, ages map[string]*time.Duration) (complete func()) {
-	var checks []func()
-	for i := range observed.Machines {
-		c := observed.Machines[i].Change
-		if c == nil {
-			continue
-		}
-		r, _ := restart.RecordOf(s.Machines[observed.Machines[i].Name])
-		var step time.Duration
-		ages[fmt.Sprintf("change %s %s", r.ID, r.Step)] = &step
-		ages[fmt.Sprintf("change %s %s %s", r.ID, r.Step, r.State)] = &c.For
-		checks = append(checks, func() {
-			switches := r.Step == model.StepSwitch
-			c.Late = switches && step > r.LateAfter()
-			c.Overdue = switches && step > r.OverdueAfter()
-		})
-	}
-	return func() {
-		for _, check := range checks {
-			check()
-		}
 	}
 }

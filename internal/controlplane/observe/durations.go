@@ -2,10 +2,12 @@ package observe
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -21,73 +23,60 @@ const (
 // Recheck returns the time until the next observation that lets the evidence of a failure
 // or of watched health accumulate, zero if there is no such evidence.
 func Recheck(observed model.Observation) time.Duration {
-	if len(evidence(&observed)) == 0 && !observed.Watched {
+	if !hasEvidence(&observed) && !observed.Watched {
 		return 0
 	}
 	return evidenceInterval
 }
 
-// evidence returns the durations of the current states that can prove a failure.
-func evidence(observed *model.Observation) map[string]*time.Duration {
-	facts := map[string]*time.Duration{}
-	for i := range observed.Machines {
-		m := &observed.Machines[i]
-		if observed.Unreachable(m) {
-			// If the kubelet reported in the meantime, ReadySince differs and the
-			// duration starts again.
-			facts[fmt.Sprintf("unreachable %s %d", m.UID, m.Node.Value.ReadySince.Unix())] = &m.UnreachableFor
-		}
-		member, listed := observed.MemberOf(m.Name)
-		memberIsInDoubt := listed && !member.Healthy() // IsUnhealthy leaves out a member that is unreachable
-		if observed.IsUnhealthy(m) || memberIsInDoubt {
-			// A host that is back after a reboot begins with zero.
-			facts[fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && observed.Unreachable(m))] = &m.UnhealthyFor
-		}
-	}
-	for i := range observed.Etcd.Members.Value {
-		if m := &observed.Etcd.Members.Value[i]; m.Machine == "" {
-			facts[fmt.Sprintf("unmatched %x", m.ID)] = &m.UnmatchedFor
-		}
-	}
-	return facts
+// hasEvidence reports whether a current state can prove a failure if it lasts.
+func hasEvidence(observed *model.Observation) bool {
+	mayFail := func(m model.Machine) bool { return observed.Unreachable(&m) || isInDoubt(observed, &m) }
+	isUnmatched := func(m model.Member) bool { return m.Machine == "" }
+	return slices.ContainsFunc(observed.Machines, mayFail) || slices.ContainsFunc(observed.Etcd.Members.Value, isUnmatched)
+}
+
+// isInDoubt reports whether a server is unhealthy, or its member is unreachable, which IsUnhealthy leaves out.
+func isInDoubt(observed *model.Observation, m *model.Machine) bool {
+	member, listed := observed.MemberOf(m.Name)
+	return observed.IsUnhealthy(m) || (listed && !member.Healthy())
 }
 
 // durations sets how long states have lasted, measured with Drover's own clock.
 // Timestamps from other machines are never compared with that clock.
 func (o *Observer) durations(s *scope.Scope, observed *model.Observation, healthy *healthyPeriod) {
-	ages, facts := map[string]*time.Duration{}, evidence(observed)
+	t := o.memory.timers(string(s.Cluster.UID), observed.Now)
 	if healthy != nil {
-		facts["healthy "+healthy.restarts+" "+healthy.servers] = &observed.HealthyFor
+		observed.HealthyFor = t.uninterrupted("healthy " + healthy.restarts + " " + healthy.servers)
 	}
 	if len(observed.FailingChecks) > 0 {
-		facts["checks fail"] = &observed.FailingFor
+		observed.FailingFor = t.uninterrupted("checks fail")
 	}
 	for i := range observed.Machines {
-		m := &observed.Machines[i]
-		ages["Machine "+m.UID] = &m.SeenFor
-		if m.Node.Value.Excluded {
-			facts["excluded "+m.UID] = &m.Node.Value.ExcludedFor
-		}
-		if m.Node.Value.RemovalRequested {
-			facts["removal requested "+m.UID] = &m.Node.Value.RemovalRequestedFor
+		t.measureServer(s, observed, &observed.Machines[i])
+	}
+	for i := range observed.Etcd.Members.Value {
+		if m := &observed.Etcd.Members.Value[i]; m.Machine == "" {
+			m.UnmatchedFor = t.uninterrupted(fmt.Sprintf("unmatched %x", m.ID))
 		}
 	}
 	if r := observed.Restore; r != nil && r.OnHost && !observed.WorkloadObserved() {
-		facts["restore without API "+r.Name] = &r.WithoutAPIFor
+		r.WithoutAPIFor = t.uninterrupted("restore without API " + r.Name)
+	}
+	if r := s.Operation.Rotating(); r != nil && r.Step == model.RotationCall {
+		attempt := &observed.Rotation.Attempt
+		attempt.For = t.age(fmt.Sprintf("attempt %s %d %s", r.Mark(), r.Attempt.Number, attempt.State))
 	}
 	if outage := observed.Cluster.EndpointOutage; outage != nil {
-		facts["endpoint down"] = &outage.For
+		outage.For = t.uninterrupted("endpoint down")
 	}
 	if vip := observed.Cluster.VirtualIP; vip != nil {
-		ages["virtual IP "+vip.Term] = &vip.HeldFor
+		vip.HeldFor = t.age("virtual IP " + vip.Term)
 	}
 	if chart := observed.PendingChart; chart != nil {
-		ages["pending chart"] = &chart.For
+		chart.For = t.age("pending chart")
 	}
-	attemptAge(s, observed, ages)
-	complete := changeAges(s, observed, ages)
-	o.memory.measure(string(s.Cluster.UID), observed.Now, ages, facts)
-	complete()
+	o.memory.keep(string(s.Cluster.UID), t)
 	o.progress.follow(string(s.Cluster.UID), observed)
 	for i := range observed.Machines {
 		m := &observed.Machines[i]
@@ -97,5 +86,32 @@ func (o *Observer) durations(s *scope.Scope, observed *model.Observation, health
 				Why: fmt.Sprintf("neither its Node nor its etcd member has responded for %s (spec.remediation.unreachableSeconds)", limit),
 			}
 		}
+	}
+}
+
+// measureServer sets the durations of a Machine, its Node and its change in place.
+func (t timers) measureServer(s *scope.Scope, observed *model.Observation, m *model.Machine) {
+	m.SeenFor = t.age("Machine " + m.UID)
+	if observed.Unreachable(m) {
+		// If the kubelet reported in the meantime, ReadySince differs and the duration starts again.
+		m.UnreachableFor = t.uninterrupted(fmt.Sprintf("unreachable %s %d", m.UID, m.Node.Value.ReadySince.Unix()))
+	}
+	if isInDoubt(observed, m) {
+		// A host that is back after a reboot begins with zero.
+		member, _ := observed.MemberOf(m.Name)
+		m.UnhealthyFor = t.uninterrupted(fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && observed.Unreachable(m)))
+	}
+	if m.Node.Value.Excluded {
+		m.Node.Value.ExcludedFor = t.uninterrupted("excluded " + m.UID)
+	}
+	if m.Node.Value.RemovalRequested {
+		m.Node.Value.RemovalRequestedFor = t.uninterrupted("removal requested " + m.UID)
+	}
+	if c := m.Change; c != nil {
+		r, _ := restart.RecordOf(s.Machines[m.Name])
+		step := t.age(fmt.Sprintf("change %s %s", r.ID, r.Step))
+		c.For = t.age(fmt.Sprintf("change %s %s %s", r.ID, r.Step, r.State))
+		c.Late = r.Step == model.StepSwitch && step > r.LateAfter()
+		c.Overdue = r.Step == model.StepSwitch && step > r.OverdueAfter()
 	}
 }

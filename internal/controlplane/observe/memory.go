@@ -12,8 +12,7 @@ import (
 // start at zero, which only delays decisions.
 type memory struct {
 	mu *sync.Mutex
-	// since is when a state was observed, by cluster UID and state. A state that ends is
-	// removed.
+	// since has the states of the last observation, by cluster UID.
 	since map[string]model.StateTimers
 	// facts are the last results of expensive observations, by key.
 	facts map[string]model.Fact[bool]
@@ -23,27 +22,41 @@ func newMemory() memory {
 	return memory{mu: &sync.Mutex{}, since: map[string]model.StateTimers{}, facts: map[string]model.Fact[bool]{}}
 }
 
-// measure receives all current states of a cluster and sets how long each state
-// has lasted. All other states are forgotten. After a gap, the ages continue. The
-// observed states begin again, because they may have been interrupted.
-func (m memory) measure(cluster string, now time.Time, ages, observed map[string]*time.Duration) {
+// timers measures the states of one observation. A state that is not asked for has ended, and is forgotten.
+type timers struct {
+	now               time.Time
+	previous, current model.StateTimers
+}
+
+// age returns the time since a state was first seen. It is for states that can't end and return unseen.
+func (t timers) age(state string) time.Duration {
+	if before, known := t.previous[state]; known {
+		t.current[state] = before
+	}
+	return t.current.See(state, t.now)
+}
+
+// uninterrupted is like age, but begins again after a gap, in which the state may have ended.
+func (t timers) uninterrupted(state string) time.Duration {
+	if t.now.Sub(t.previous[state].Last) > maxGap {
+		return t.current.See(state, t.now)
+	}
+	return t.age(state)
+}
+
+// timers continues the timers of a cluster. Call keep after the last measurement.
+func (m memory) timers(cluster string, now time.Time) timers {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	seen := m.since[cluster]
-	if seen == nil {
-		seen = model.StateTimers{}
-	}
-	maps.DeleteFunc(seen, func(state string, before model.StateTimer) bool {
-		uninterrupted := observed[state] != nil && now.Sub(before.Last) <= maxGap
-		return ages[state] == nil && !uninterrupted
-	})
-	for _, states := range []map[string]*time.Duration{ages, observed} {
-		for state, duration := range states {
-			*duration = seen.See(state, now)
-		}
-	}
-	m.since[cluster] = seen
-	if len(seen) == 0 {
+	return timers{now: now, previous: m.since[cluster], current: model.StateTimers{}}
+}
+
+// keep stores the timers for the next observation of a cluster.
+func (m memory) keep(cluster string, t timers) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.since[cluster] = t.current
+	if len(t.current) == 0 {
 		delete(m.since, cluster)
 	}
 }

@@ -2,8 +2,6 @@ package observe
 
 import (
 	"context"
-	"fmt"
-	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -51,11 +49,3 @@ type onlyReads struct {
 }
 
 type noClient struct{ client.Client }
-
-// attemptAge adds the attempt of a rotation's call to the states whose age is measured.
-func attemptAge(s *scope.Scope, observed *model.Observation, ages map[string]*time.Duration) {
-	if r := s.Operation.Rotating(); r != nil && r.Step == model.RotationCall {
-		attempt := &observed.Rotation.Attempt
-		ages[fmt.Sprintf("attempt %s %d %s", r.Mark(), r.Attempt.Number, attempt.State)] = &attempt.For
-	}
-}
