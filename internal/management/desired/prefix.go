@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -16,6 +17,13 @@ import (
 	"github.com/drover-project/drover/internal/render"
 )
 
+// After each scheduled snapshot, RKE2 deletes the oldest files in the folder whose names begin like its own, also those
+// of another cluster. A Cluster that is created again from the same manifests would delete the backups of the earlier one.
+// So the names of each cluster's files begin with a prefix of its own, as in id-3fa85f641-etcd-snapshot-cp-a-1765950000.
+//
+// The prefix is made from the UID of the control plane when a server starts or restores a cluster. From then on it is
+// read from an annotation, because clusterctl move changes the UID.
+
 // SnapshotPrefixAnnotation records the beginning of the names of a cluster's files in the bucket. Adopted clusters, and
 // clusters that an earlier release created, have no prefix. In an export, such a cluster has the value "none". See
 // docs/operate/bucket.md.
@@ -25,29 +33,31 @@ import (
 // Set by Drover on: control plane, Machine.
 const SnapshotPrefixAnnotation = "rke2.controlplane.cluster.x-k8s.io/snapshot-prefix"
 
-// NoSnapshotPrefix is the value of SnapshotPrefixAnnotation in the export of a cluster without a prefix. With the
-// annotation, the restored cluster gets a prefix like any other copy.
+// NoSnapshotPrefix is the value of SnapshotPrefixAnnotation in the export of a cluster without a prefix. It makes
+// HasCopiedPrefix true for the copy, so that a restore gives the copy a prefix of its own.
 const NoSnapshotPrefix = "none"
 
-// prefixDigits is a length that no date and no time in a name of a user has.
-const prefixDigits = 9
+// prefixPattern has nine digits, so that no date or time in a name that a user has chosen matches.
+var prefixPattern = regexp.MustCompile(`^id-[0-9a-f]{9}-`)
 
-var withPrefix = regexp.MustCompile(`^id-[0-9a-f]{9}-`)
+// prefixOf returns the prefix that a name begins with, empty for none.
+func prefixOf(name string) string { return prefixPattern.FindString(name) }
 
 // NewSnapshotPrefix returns the prefix for a cluster that this object starts. A control
 // plane that is created again, also from a copy, gets another prefix.
 func NewSnapshotPrefix(cp *controlplanev1.RKE2ControlPlane) string {
 	sum := sha256.Sum256([]byte(cp.UID))
-	return "id-" + hex.EncodeToString(sum[:])[:prefixDigits] + "-"
+	return fmt.Sprintf("id-%.9s-", hex.EncodeToString(sum[:]))
 }
 
 // SnapshotPrefix returns the prefix that a control plane or a Machine records. The result
 // is empty if there is no valid record.
 func SnapshotPrefix(o metav1.Object) string {
-	return withPrefix.FindString(o.GetAnnotations()[SnapshotPrefixAnnotation])
+	return prefixOf(o.GetAnnotations()[SnapshotPrefixAnnotation])
 }
 
-// HasCopiedPrefix reports whether another object has made the annotation of a control plane, as after an export or a move.
+// HasCopiedPrefix reports whether the annotation of a control plane was made for another UID, as after an export or a
+// move. The cluster that it was made for may still run, and write files with that prefix.
 func HasCopiedPrefix(cp *controlplanev1.RKE2ControlPlane) bool {
 	return metav1.HasAnnotation(cp.ObjectMeta, SnapshotPrefixAnnotation) && SnapshotPrefix(cp) != NewSnapshotPrefix(cp)
 }
@@ -67,22 +77,27 @@ func ScheduledSnapshotName(cp *controlplanev1.RKE2ControlPlane) string {
 	return cmp.Or(cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName, render.DefaultSnapshotName)
 }
 
-// HasOwnPrefix reports whether the name of a file has the prefix of the cluster. For a
-// cluster without a prefix, HasOwnPrefix reports whether the name has no prefix.
+// HasOwnPrefix reports whether a file has the prefix of the cluster, or both have none.
 func HasOwnPrefix(cp *controlplanev1.RKE2ControlPlane, file string) bool {
-	return withPrefix.FindString(file) == SnapshotPrefix(cp)
+	return prefixOf(file) == SnapshotPrefix(cp)
 }
 
 // HaveSamePrefix reports whether the names of two files have the same prefix, or none.
-func HaveSamePrefix(a, b string) bool { return withPrefix.FindString(a) == withPrefix.FindString(b) }
+func HaveSamePrefix(a, b string) bool { return prefixOf(a) == prefixOf(b) }
 
-// IsForeignFile reports whether the name of a file shows that another cluster wrote the
-// file, such as an earlier Cluster with the same name. A name that a user has chosen, as
-// with rke2 etcd-snapshot save, has no prefix and shows nothing. No other cluster writes to the disk of a server.
+// IsForeignFile reports whether the name of a file shows that another cluster wrote the file, such as an earlier
+// Cluster with the same name.
 func IsForeignFile(cp *controlplanev1.RKE2ControlPlane, file string) bool {
-	if KeepsSnapshotsOnHost(cp) {
+	switch {
+	case KeepsSnapshotsOnHost(cp): // no other cluster writes to the disk of a server
 		return false
+	case HasOwnPrefix(cp, file):
+		return false
+	case prefixOf(file) != "":
+		return true
+	default:
+		// A scheduled snapshot is from a cluster without a prefix. Any other name is a user's choice, as with
+		// rke2 etcd-snapshot save, and shows nothing.
+		return strings.HasPrefix(file, ScheduledSnapshotName(cp))
 	}
-	namedByUser := !withPrefix.MatchString(file) && !strings.HasPrefix(file, ScheduledSnapshotName(cp))
-	return !namedByUser && !HasOwnPrefix(cp, file)
 }
