@@ -5,9 +5,6 @@ import (
 	"slices"
 )
 
-// The health of a server is found in two steps. ProblemOf returns the first thing that is not known to work. healthOf
-// adds whether that problem is real, or only a failed read.
-
 // ServerProblem is why a server is not known to be healthy.
 type ServerProblem int
 
@@ -67,60 +64,30 @@ func (s *Observation) HasLeft(m *Machine) bool {
 // IsHealthy reports whether a server has NoProblem.
 func (s *Observation) IsHealthy(m *Machine) bool { return s.ProblemOf(m) == NoProblem }
 
-// serverHealth is what is known about the problem of a server.
-type serverHealth int
-
-const (
-	serverWorks serverHealth = iota
-	// serverDoesNotWork: a problem was read, or the server has no host or no Node.
-	serverDoesNotWork
-	// The part could not be read, and nothing is known to be wrong with the server.
-	componentUnread
-	nodeUnread
-	memberUnread
-	// memberMayHaveStopped: the member stays unreachable, or the Node can't be read either.
-	memberMayHaveStopped
-)
-
-// healthOf returns the first serverHealth that applies.
-func (s *Observation) healthOf(m *Machine) serverHealth {
-	switch problem := s.ProblemOf(m); {
-	case problem == NoProblem:
-		return serverWorks
-	case problem == HasLeftEtcd, s.IsUnhealthy(m), m.HostGone(), m.NodeName == "":
-		return serverDoesNotWork
-	case problem == ComponentNotHealthy:
-		return componentUnread
-	case problem == NodeNotReady:
-		return nodeUnread
-	case m.Node.Known && m.UnhealthyFor < FailureAfter:
-		return memberUnread
-	default:
-		return memberMayHaveStopped
-	}
-}
-
 // UnreadHealth returns why the Node, the static pods or the member of a server could not be read, if nothing else is wrong
 // with the server. Such a server is no reason to create or delete a Machine.
 func (s *Observation) UnreadHealth(m *Machine) (reason string, unread bool) {
-	switch s.healthOf(m) {
-	case componentUnread:
+	switch problem := s.ProblemOf(m); {
+	case problem == NoProblem:
+		return "", false
+	case problem == HasLeftEtcd, s.IsUnhealthy(m), m.HostGone(), m.NodeName == "": // the problem is real
+		return "", false
+	case problem == MemberNotHealthy:
+		// A member that stays unreachable may have stopped.
+		member, _ := s.MemberOf(m.Name)
+		return member.Answers.Reason, m.Node.Known && m.UnhealthyFor < FailureAfter
+	case problem == ComponentNotHealthy:
 		names := slices.Sorted(maps.Keys(m.Components))
 		first := slices.IndexFunc(names, func(name string) bool { return !m.Components[name].Known })
 		return m.Components[names[first]].Reason, true
-	case nodeUnread:
-		return m.Node.Reason, true
-	case memberUnread:
-		member, _ := s.MemberOf(m.Name)
-		return member.Answers.Reason, true
 	default:
-		return "", false
+		return m.Node.Reason, true
 	}
 }
 
 // UnreadMember is UnreadHealth for a server whose etcd member has not responded.
 func (s *Observation) UnreadMember(m *Machine) (reason string, unread bool) {
-	if s.healthOf(m) != memberUnread {
+	if s.ProblemOf(m) != MemberNotHealthy {
 		return "", false
 	}
 	return s.UnreadHealth(m)
