@@ -22,6 +22,8 @@ export KUBEBUILDER_ASSETS := $(BIN)/envtest
 # A busy computer needs more than the 20 seconds that envtest allows an API server, and the one second of Gomega.
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT := 5m
 export GOMEGA_DEFAULT_EVENTUALLY_TIMEOUT := 3m
+# Asked every 10 milliseconds, an API server spends more time on the test than on the controller.
+export GOMEGA_DEFAULT_EVENTUALLY_POLLING_INTERVAL := 50ms
 # Tests that need a missing program are skipped and listed in this file (see test/support/need). The name is new for each run,
 # because `go test` would otherwise use cached results and list nothing.
 export DROVER_TEST_SKIPPED := $(BIN)/skipped-$(shell date +%s)
@@ -80,7 +82,7 @@ $(BIN)/k3s/go.mod: scripts/k3s.sh lab/go.mod $(wildcard lab/k3s/*/*.go lab/k3s/*
 	@$(PROGRESS) "copying the source of k3s" scripts/k3s.sh $(BIN)/k3s
 
 # Go needs the copy for every command in lab.
-generate lab providers repository qualify conformance-program $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
+generate-pages lab providers repository qualify conformance-program $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
 
 # The heavy parts are built once; they change only with their versions.
 $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.go lab/internal/rke2/*.go lab/internal/ownrelease/*.go)
@@ -157,6 +159,14 @@ prerequisites:
 
 ##@ Checking
 
+# The commit with which `make check` compares the work tree. Default: the last one that the upstream branch has too, or HEAD.
+BASE ?=
+
+.PHONY: check
+check: shellcheck envtest provider-crds $(addprefix $(BIN)/,golangci-lint kustomize release) ## Generate, lint and test what depends on the changes since BASE
+	@scripts/check.sh "$(BASE)" $(TEST_FLAGS)
+	@$(LIST_SKIPPED)
+
 .PHONY: test-all
 test-all: unit short-scenarios ## Run unit tests, tests against a real API server, and the shortest scenarios of each kind
 	@$(LIST_SKIPPED)
@@ -193,14 +203,19 @@ tidy: ## Let go.mod name the last commit of api, and tidy go.mod and go.sum
 go-install-test: ## Install both binaries from the last commit with `go install`
 	go test -vet=off -tags history -count=1 -timeout 60m ./test/goinstall
 
-.PHONY: generate
-generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRDs, webhook configurations and the references from the Go code
+.PHONY: generate generate-manifests generate-pages
+generate: generate-manifests ## Generate deep copies, CRDs, webhook configurations and the references from the Go code
+	@$(MAKE) --no-print-directory generate-pages
+
+generate-manifests: $(BIN)/controller-gen $(BIN)/crd-ref-docs
 	cd api && $(BIN)/controller-gen object crd:crdVersions=v1 paths=./bootstrap/... paths=./controlplane/... output:crd:artifacts:config=../config/crd/bases
 	cd lab/api && $(BIN)/controller-gen object crd:crdVersions=v1 paths=./v1beta2/... output:crd:artifacts:config=crds
 	$(BIN)/controller-gen webhook paths=./internal/webhook/admission/bootstrap/... output:webhook:artifacts:config=config/webhook/bootstrap
 	$(BIN)/controller-gen webhook paths=./internal/webhook/admission/controlplane/... output:webhook:artifacts:config=config/webhook/control-plane
 	$(BIN)/crd-ref-docs --log-level=ERROR --source-path=api --config=docs/reference/generator.yaml --templates-dir=docs/reference/templates \
 		--renderer=markdown --output-path=docs/reference/api.md
+
+generate-pages:
 	go test -vet=off ./cmd/drover ./cmd/kubectl-drover ./test/reference ./test/templates -run '^TestReference$$' -rewrite
 	go -C lab test -vet=off ./internal/qualify ./internal/scenario -run '^TestReference$$' -rewrite
 
@@ -210,27 +225,12 @@ $(BIN)/crd-ref-docs: tools/go.mod tools/go.sum
 $(BIN)/controller-gen: tools/go.mod tools/go.sum
 	@$(PROGRESS) "building bin/controller-gen" go -C tools build -o $@ sigs.k8s.io/controller-tools/cmd/controller-gen
 
-# A cache of its own: golangci-lint keeps findings with the path they were made at, and cannot judge those of another
-# checkout that has gone.
-export GOLANGCI_LINT_CACHE := $(BIN)/lint-cache
-
-GOLANGCI_LINT = $(BIN)/golangci-lint run --config $(CURDIR)/.golangci.yaml
-# These packages of lab import 2,000 further packages of Kubernetes, k3s and Cluster API's specs.
-HEAVY_PACKAGES := cmd/kube conformance internal/rke2 k3s
-# The linters that analyze the source of every imported package, too.
-DEEP_LINTERS := bodyclose,exhaustive,govet,nilerr,noctx,staticcheck,unparam,wastedassign
-
 .PHONY: lint lint-quick
-lint-quick: HEAVY_FLAGS := --disable $(DEEP_LINTERS)
+lint: LINT_FLAGS := --deep
 lint: ## Run the linters over all modules and shell scripts
 lint-quick: ## Like lint, but without the slowest linters for the packages of lab that import all of Kubernetes
 lint lint-quick: shellcheck $(BIN)/golangci-lint $(BIN)/k3s/go.mod
-	@for module in . api tools tools/registry; do \
-		(cd $$module && $(CURDIR)/$(PROGRESS) "linting $$module" $(GOLANGCI_LINT) ./...) || exit 1; \
-	done
-	@cd lab && $(CURDIR)/$(PROGRESS) "linting lab" $(GOLANGCI_LINT) \
-		$$(go list -f '{{.Dir}}' ./... | grep -vxE $(foreach p,$(HEAVY_PACKAGES),-e '.*/lab/$(p)(/.*)?'))
-	@cd lab && $(CURDIR)/$(PROGRESS) "linting lab: $(HEAVY_PACKAGES)" $(GOLANGCI_LINT) $(HEAVY_FLAGS) $(HEAVY_PACKAGES:%=./%/...)
+	@scripts/lint.sh $(LINT_FLAGS)
 
 .PHONY: shellcheck
 shellcheck:
@@ -244,11 +244,13 @@ $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 # more packages run at a time than a small computer has processors. A slow computer fails no test.
 TEST_FLAGS := -vet=off -p 4 -timeout 60m
 
+# The list that `make test` has just written for the same source. With it, `make unit` repeats no test.
+LEFT_OUT ?=
+
 .PHONY: unit
 unit: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests that need no lab and build no release
-	go -C api test $(TEST_FLAGS) ./...
-	go test $(TEST_FLAGS) ./...
-	go -C lab test $(TEST_FLAGS) $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
+	@set -o pipefail && $(if $(LEFT_OUT),cut -f1 "$(LEFT_OUT)",go run ./test/affected --all | sed -n 's/^test //p') | \
+		scripts/unit.sh $(TEST_FLAGS) $(if $(LEFT_OUT),-exec "'$(CURDIR)/scripts/only-left-out.sh' '$(abspath $(LEFT_OUT))'")
 	@$(LIST_SKIPPED)
 
 # The race detector needs cgo, and compiles all dependencies once more. The large explorations would take hours with it.

@@ -27,6 +27,8 @@ done
 # The variable exists only in k3s' fork of Kubernetes, and only an API server in the same process reads the variable.
 sed -i -e '/node\.DisableProxyHostnameCheck = true/d' -e '\|"k8s.io/kubernetes/pkg/registry/core/node"|d' \
 	"$out/pkg/daemons/control/server.go"
+# While a server starts, this loop keeps a processor busy for five seconds. It waits for the same event if it sleeps.
+sed -i -e 's/runtime\.Gosched()/time.Sleep(10 * time.Millisecond)/' -e '/^\t"runtime"$/d' "$out/pkg/etcd/snapshot.go"
 # lab/k3s has other packages in place of those that no machine of the laboratory needs, with the 600 packages behind them.
 for package in agent/containerd cgroups proctitle rootless rootlessports spegel; do
 	rm -r "$out/pkg/$package"

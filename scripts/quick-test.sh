@@ -1,6 +1,7 @@
 #!/bin/bash
 # Usage: scripts/quick-test.sh LIST [flag of go test ...]
-# Runs the tests that need no cluster and little time, and reports what it has left out. LIST gets the name of each test.
+# Runs the tests that need no cluster and little time, and reports what it has left out. LIST gets the directory and
+# the name of each such test, with * for a whole package.
 set -euo pipefail
 list=$1
 shift
@@ -26,12 +27,15 @@ mkdir -p "$(dirname "$list")"
 result=0
 scripts/progress.sh "compiling and testing ${#quick[@]} packages" go test -short "$@" "${quick[@]}" || result=$?
 sort -u "$DROVER_TEST_LEFT_OUT" | while read -r line; do echo "${line#"$PWD"/}"; done >"$list"
+single=$(wc -l <"$list")
+printf '%s\t*\tneeds an API server or built binaries\n' "${whole[@]}" >>"$list"
+find lab -name '*_test.go' -printf '%h\t*\tpart of the lab\n' | sort -u >>"$list"
 
 echo
 echo "LEFT OUT (see \"Where tests live\" in CONTRIBUTING.md; \`make test-all\` is the next tier):"
 echo "- the lab and its scenarios"
 echo "- ${#whole[@]} packages that need an API server or built binaries: ${whole[*]}" | fmt --tagged-paragraph --width 120
-echo "- $(wc -l <"$list") tests of the other packages that need a cluster or are slow: ${list#"$PWD"/} lists them"
+echo "- $single tests of the other packages that need a cluster or are slow: ${list#"$PWD"/} lists them"
 echo
 if [ "$result" -eq 0 ]; then echo "PASSED in $SECONDS s"; else echo "FAILED after $SECONDS s"; fi
 exit "$result"

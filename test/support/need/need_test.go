@@ -86,6 +86,7 @@ func TestFindEnvtest(t *testing.T) {
 
 // Both tiers run this test.
 func TestOnlyShortLeavesTestsOutAndListsThem(t *testing.T) {
+	t.Run("lists itself for the next tier", func(t *testing.T) { Time(t) })
 	for why, ask := range map[string]func(testing.TB){"slow": Time, "needs etcd or an API server": func(t testing.TB) { Envtest(t) }} {
 		list := filepath.Join(t.TempDir(), "list")
 		t.Setenv(leftOutVariable, list)

@@ -1,0 +1,30 @@
+#!/bin/bash
+# Usage: scripts/unit.sh [flag of go test ...] <DIRECTORIES
+# Tests the packages in the directories, one in each line. Packages that need a lab or a build tag have their own make targets.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+api=() product=() lab=()
+while read -r directory; do
+	case $directory in
+	'' | lab/scenarios | lab/conformance | lab/conformance/*) ;;
+	api/*) api+=("./${directory#api/}") ;;
+	lab/*) lab+=("./${directory#lab/}") ;;
+	*) product+=("./$directory") ;;
+	esac
+done < <(sort -u)
+
+flags=("$@")
+result=0
+test_module() {
+	local module=$1 packages
+	shift
+	[ $# -gt 0 ] || return 0
+	mapfile -t packages < <(go -C "$module" list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@")
+	wait $!
+	[ ${#packages[@]} -eq 0 ] || go -C "$module" test "${flags[@]}" "${packages[@]}" || result=1
+}
+test_module api "${api[@]}"
+test_module . "${product[@]}"
+test_module lab "${lab[@]}"
+exit "$result"
