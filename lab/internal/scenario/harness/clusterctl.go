@@ -52,11 +52,19 @@ func (r *Run) Speaker(who string) (words io.Writer, end func()) {
 	}
 }
 
+// PluginFile returns the binary of the kubectl plugin. It ends the run unless the scenario has set Plugin.
+func (r *Run) PluginFile() string {
+	if !r.hasPlugin {
+		Require(errors.New("the scenario runs the plugin; set its field Plugin"))
+	}
+	return Must(beside.Program("kubectl-drover"))
+}
+
 // Plugin installs the kubectl plugin on a machine, and returns a function that runs the plugin there.
 func (r *Run) Plugin(ctx context.Context, machine string) func(arguments string) (output string, exitCode int) {
 	const program, kubeconfig = "/usr/local/bin/kubectl-drover", "/etc/management.conf"
 	for path, source := range map[string]string{
-		program: Must(beside.Program("kubectl-drover")), kubeconfig: runfolder.Folder(r.Dir).Plane("").Kubeconfig(),
+		program: r.PluginFile(), kubeconfig: runfolder.Folder(r.Dir).Plane("").Kubeconfig(),
 	} {
 		Require(r.Lab.WriteFile(ctx, machine, path, Must(os.ReadFile(source))))
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/drover-project/drover/lab/internal/beside"
@@ -18,15 +19,27 @@ func (r *Run) followTraces(ctx context.Context) {
 	if len(traces) == 0 {
 		return
 	}
-	program, err := beside.Program("kubectl-drover")
+	command, err := replayCommand()
 	if err != nil {
 		r.Check("model", "the traces of decisions can be followed", false, "%v", err)
 		return
 	}
 	for _, trace := range traces {
-		ok, said := r.followTrace(ctx, program, trace)
+		ok, said := r.followTrace(ctx, command, trace)
 		r.Check(strings.TrimSuffix(filepath.Base(trace), "-decisions.ndjson"), "the model can do all that happened", ok, "%s", said)
 	}
+}
+
+// replayCommand returns the plugin's command. A lab of `make qualify` may have only that part of the plugin, as bin/replay.
+func replayCommand() ([]string, error) {
+	plugin, err := beside.Program("kubectl-drover")
+	if err == nil {
+		return []string{plugin, "replay"}, nil
+	}
+	if part, partErr := beside.Program("replay"); partErr == nil {
+		return []string{part}, nil
+	}
+	return nil, err
 }
 
 // Traces returns the paths of the decision traces in the run directory.
@@ -35,10 +48,10 @@ func (r *Run) Traces() []string {
 }
 
 // followTrace returns the output of the program: one line if the check succeeds, and otherwise the whole output.
-func (r *Run) followTrace(ctx context.Context, program, trace string) (ok bool, said string) {
+func (r *Run) followTrace(ctx context.Context, command []string, trace string) (ok bool, said string) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, program, "replay", trace).CombinedOutput()
+	out, err := exec.CommandContext(ctx, command[0], slices.Concat(command[1:], []string{trace})...).CombinedOutput()
 	var exit *exec.ExitError
 	switch {
 	case err == nil:

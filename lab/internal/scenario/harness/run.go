@@ -42,6 +42,8 @@ type Run struct {
 
 	// Memory meters everything of the lab and of the scenario; nil before the lab runs.
 	Memory *probe.Memory
+	// hasPlugin is true if the scenario says that it runs the plugin.
+	hasPlugin bool
 	// result is the result of the run as a row of a table.
 	result Result
 

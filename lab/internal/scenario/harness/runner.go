@@ -137,7 +137,7 @@ func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario
 	if s.Start != nil {
 		start = s.Start
 	}
-	r.Setup = s.Setup
+	r.Setup, r.hasPlugin = s.Setup, s.Plugin
 	r.Lab, err = start(ctx, dir, s.Setup, r.say)
 	if err != nil {
 		return fmt.Errorf("start lab: %w", err)

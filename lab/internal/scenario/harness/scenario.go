@@ -26,6 +26,12 @@ type Scenario struct {
 	Short bool
 	// Large is true if the clusters have four or more servers, besides replacements. `make qualify` leaves room for that.
 	Large bool
+	// OneServer is true if the only cluster has one server. `make qualify` lets such a scenario with RKE2 itself share the computer.
+	OneServer bool
+	// Plugin is true if the steps run the plugin, and Pages are the files in docs that they read, from the root of the
+	// checkout. `make qualify` gives the scenario no others, and repeats it after a change of these.
+	Plugin bool
+	Pages  []string
 	// Programs are the programs of the computer that the scenario needs, with their packages in Debian.
 	Programs map[string]string
 	// Helm is true if the scenario needs helm, of which Debian has no package.

@@ -16,6 +16,7 @@ var NewAddress = harness.Scenario{
 	Purpose: "A worker and the only server boot with other addresses. The worker returns by itself. The steps of `explain` move " +
 		"etcd to the new address with its data.",
 	WithoutModel: true,
+	Plugin:       true,
 	Play:         playNewAddress,
 }
 
@@ -39,6 +40,7 @@ var NewAddressOfThree = harness.Scenario{
 	Name:         "new-address-three",
 	Purpose:      "One of three servers boots with another address. Its Machine is deleted as `explain` advises, and Drover replaces the server.",
 	WithoutModel: true,
+	Plugin:       true,
 	Play:         playNewAddressOfThree,
 }
 

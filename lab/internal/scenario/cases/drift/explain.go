@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/lab/internal/beside"
 	"github.com/drover-project/drover/lab/internal/host/runfolder"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
@@ -22,7 +21,7 @@ const withKubectl = "export PATH=$PATH:/var/lib/rancher/rke2/bin KUBECONFIG=/etc
 func explain(ctx context.Context, c *harness.Cluster) string {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Minute)
 	defer cancel()
-	cmd := harness.Must(c.Run.Lab.Inside(ctx, harness.Must(beside.Program("kubectl-drover")),
+	cmd := harness.Must(c.Run.Lab.Inside(ctx, c.Run.PluginFile(),
 		"explain", c.Spec.Name, "--kubeconfig", runfolder.Folder(c.Run.Dir).Plane("").Kubeconfig()))
 	output, _ := cmd.CombinedOutput() // the exit code is part of the answer
 	return string(output)

@@ -31,6 +31,7 @@ var EtcdFull = harness.Scenario{
 	Purpose: "A webhook for Secrets is down during a change in place, and `explain` names the webhook. Then live data fill etcd of " +
 		"the only server. The steps of `explain` raise the quota, and no Machine is deleted.",
 	WithoutModel: true,
+	Plugin:       true,
 	Play:         func(ctx context.Context, r *harness.Run) { playFull(ctx, r, 1) },
 }
 
@@ -39,6 +40,7 @@ var EtcdFullOfThree = harness.Scenario{
 	Name:         "etcd-full-three",
 	Purpose:      "The steps of `etcd-full` with three servers, whose members disarm only their own alarms.",
 	WithoutModel: true,
+	Plugin:       true,
 	Play:         func(ctx context.Context, r *harness.Run) { playFull(ctx, r, 3) },
 }
 

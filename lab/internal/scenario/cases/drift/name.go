@@ -15,6 +15,7 @@ var Renamed = harness.Scenario{
 	Purpose: "A server and a worker get long host names, and keep their Nodes. Without the pinned name, as on earlier hosts, both " +
 		"register a second Node. The steps of `explain` end that, and no Machine or etcd member is lost.",
 	WithoutModel: true,
+	Plugin:       true,
 	Play:         playRenamed,
 }
 

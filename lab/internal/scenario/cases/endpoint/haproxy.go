@@ -31,6 +31,7 @@ var BehindHAProxy = harness.Scenario{
 	Purpose: "HAProxy runs with the configuration of the documentation while the only server is replaced. The health check finds " +
 		"the API server that has lost its etcd.",
 	Programs: map[string]string{"haproxy": "haproxy", "ip": "iproute2", "nsenter": "util-linux"},
+	Pages:    []string{"docs/operate/load-balancers.md"},
 	Play:     playHAProxy,
 }
 

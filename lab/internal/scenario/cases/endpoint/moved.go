@@ -26,6 +26,7 @@ var Moved = harness.Scenario{
 	Purpose: "The Cluster gets a new endpoint twice: in place before the new load balancer runs, and by a replacement after the " +
 		"previous one has stopped. The kubeconfig changes only when the new one works.",
 	Programs: BehindHAProxy.Programs,
+	Pages:    []string{"docs/operate/load-balancers.md"},
 	Play:     playMoved,
 }
 

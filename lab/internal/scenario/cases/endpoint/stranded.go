@@ -28,7 +28,8 @@ var WorkerStranded = harness.Scenario{
 	Name: "worker-stranded",
 	Purpose: "A worker that joined at the address of the only server is off while that server is replaced. Drover warns before and " +
 		"after, and the commands of the documentation bring the worker back.",
-	Play: playWorkerStranded,
+	Pages: []string{"docs/operate/registration.md"},
+	Play:  playWorkerStranded,
 }
 
 func playWorkerStranded(ctx context.Context, r *harness.Run) {

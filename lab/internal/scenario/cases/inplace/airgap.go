@@ -15,7 +15,8 @@ var AirGap = harness.Scenario{
 	Name: "air-gap",
 	Purpose: "The only server is air-gapped, and gets a release in place from a mirror. The previous image archive goes. " +
 		"Then a new server with the previous machine image gets the new release.",
-	Play: playAirGap,
+	OneServer: true,
+	Play:      playAirGap,
 }
 
 func playAirGap(ctx context.Context, r *harness.Run) {

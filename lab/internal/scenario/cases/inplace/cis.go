@@ -20,6 +20,7 @@ var CISProfile = harness.Scenario{
 	Name: "cis",
 	Purpose: "The only server has the CIS profile, and gets a release, a setting and a file in place. Before and after, etcd runs as " +
 		"its own user, and Pod Security refuses a pod with the host's network.",
+	OneServer: true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := changes.StartInPlace(ctx, r, harness.Spec{Name: "cis", Servers: 1,
 			Hosts: harness.FixedHosts[:1], InPlace: changes.RequireInPlace, Profile: "cis"}, 0)

@@ -66,7 +66,8 @@ var Single = harness.Scenario{
 	Name: "in-place-single",
 	Purpose: "The only server, on the only host, gets a release, a setting and a file in place, in the mode Require. What a user's " +
 		"command wrote into config.yaml stays, and a field that needs a replacement is named.",
-	Play: playInPlaceSingle,
+	OneServer: true,
+	Play:      playInPlaceSingle,
 }
 
 func playInPlaceSingle(ctx context.Context, r *harness.Run) {

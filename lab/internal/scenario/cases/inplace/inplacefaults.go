@@ -20,7 +20,8 @@ var BadFlag = harness.Scenario{
 	Name: "in-place-bad-flag",
 	Purpose: "The API server of the only server gets a mistyped flag. The host reverts the change while no manager runs, the " +
 		"change is not tried again, and the corrected spec works.",
-	Play: playInPlaceBadFlag,
+	OneServer: true,
+	Play:      playInPlaceBadFlag,
 }
 
 func playInPlaceBadFlag(ctx context.Context, r *harness.Run) {

@@ -20,6 +20,7 @@ var Minor = harness.Scenario{
 	Purpose: "The only server gets the next minor version in place. The kubelet, the API server and etcd report newer versions, and " +
 		"the data stay.",
 	MinorUpgrade: true,
+	OneServer:    true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := changes.StartInPlace(ctx, r, harness.Spec{Name: "minor", Servers: 1, Version: harness.MinorUpgrade.From,
 			Hosts: harness.FixedHosts[:1], InPlace: changes.RequireInPlace}, 0)
@@ -38,6 +39,7 @@ var MinorReplace = harness.Scenario{
 	Name:         "minor-replace",
 	Purpose:      "The only server is replaced by one with the next minor version of Kubernetes and a newer etcd. The data stay.",
 	MinorUpgrade: true,
+	OneServer:    true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := r.Incident(ctx, harness.Spec{Name: "minor", Servers: 1, Version: harness.MinorUpgrade.From, MaxSurge: 1, DrainSeconds: 60}, 0)
 		check, state := beforeMinorUpgrade(ctx, c), changes.HostState{Version: harness.MinorUpgrade.To}

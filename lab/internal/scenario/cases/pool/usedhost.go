@@ -11,7 +11,6 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	infrav1 "github.com/drover-project/drover/lab/api/v1beta2"
-	"github.com/drover-project/drover/lab/internal/beside"
 	"github.com/drover-project/drover/lab/internal/host/runfolder"
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
@@ -24,6 +23,7 @@ var UsedHost = harness.Scenario{
 	Purpose: "Hosts are not cleaned. A worker, a replacement and the first server of a new cluster get a host with the data of an " +
 		"earlier server. Each bootstrap fails and changes no data. After a cleanup by hand, the servers start.",
 	Programs: map[string]string{"nsenter": "util-linux"},
+	Plugin:   true,
 	Play:     playUsedHost,
 }
 
@@ -177,7 +177,7 @@ func requireRefusal(ctx context.Context, c *harness.Cluster, subject string, bef
 	}
 	var output []byte
 	err := r.WaitFor(ctx, "explain to name the failed bootstrap", func(ctx context.Context) (bool, string, error) {
-		cmd, err := r.Lab.Inside(ctx, harness.Must(beside.Program("kubectl-drover")),
+		cmd, err := r.Lab.Inside(ctx, r.PluginFile(),
 			"explain", c.Spec.Name, "--kubeconfig", runfolder.Folder(r.Dir).Plane("").Kubeconfig())
 		if err != nil {
 			return false, "", err

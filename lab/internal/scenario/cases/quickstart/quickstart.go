@@ -20,6 +20,8 @@ var Page = harness.Scenario{
 	Short:    true,
 	Programs: map[string]string{"bash": "bash", "nsenter": "util-linux"},
 	Start:    start,
+	Plugin:   true,
+	Pages:    []string{"docs/quickstart.md"},
 	Play:     play,
 }
 

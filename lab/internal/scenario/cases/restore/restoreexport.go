@@ -24,8 +24,9 @@ var IntoNewManagement = harness.Scenario{
 	Name: "restore-into-new-management-cluster",
 	Purpose: "All servers and the management cluster are lost. With the commands of the guide to disaster recovery, the exported file " +
 		"and a snapshot bring the cluster back in a new management cluster. Old kubeconfigs still work.",
-	Setup: harness.Setup{S3: true},
-	Play:  playRestoreIntoNewManagement,
+	Setup:  harness.Setup{S3: true},
+	Plugin: true,
+	Play:   playRestoreIntoNewManagement,
 }
 
 // playRestoreIntoNewManagement runs the commands of docs/operate/disaster-recovery.md. Nothing else writes to the new
@@ -91,7 +92,7 @@ func kubectl(ctx context.Context, r *harness.Run, management string, args ...str
 	ctx, cancel := context.WithTimeout(ctx, harness.Patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, harness.Must(beside.Program("kube")), append([]string{"kubectl"}, args...)...)
-	plugins := filepath.Dir(harness.Must(beside.Program("kubectl-drover")))
+	plugins := filepath.Dir(r.PluginFile())
 	cmd.Env = append(cmd.Environ(), "KUBECONFIG="+harness.Must(r.Lab.LocalManagementKubeconfig(ctx, management)),
 		"PATH="+plugins+string(os.PathListSeparator)+os.Getenv("PATH"), "KUBECTL_KUBERC=false", "KUBECACHEDIR="+filepath.Join(r.Dir, "kubectl-cache"))
 	words, end := r.Speaker("kubectl")

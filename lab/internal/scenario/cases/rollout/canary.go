@@ -27,9 +27,10 @@ var CanaryStopsFleet = harness.Scenario{
 	Name: "canary-stops-fleet",
 	Purpose: "Six clusters in three waves get a change that breaks a workload, and later one whose new pods never become ready. Only the " +
 		"first wave gets them, also after a killed manager, a rollback of that wave and a further commit. A good change reaches all.",
-	Setup: harness.Setup{ProviderLater: true},
-	Large: true,
-	Play:  playCanaryStopsFleet,
+	Setup:  harness.Setup{ProviderLater: true},
+	Large:  true,
+	Plugin: true,
+	Play:   playCanaryStopsFleet,
 }
 
 const (

@@ -22,9 +22,10 @@ var FleetHalts = harness.Scenario{
 	Purpose: "Four clusters without pods or clients get a bad change, with a limit of two concurrent rollouts. One cluster is held. " +
 		"The change reaches the two with the lowest order, also after Drover is killed, and the plugin and the conditions show " +
 		"both. The revert heals both, and a good change reaches all.",
-	Setup: harness.Setup{ProviderLater: true},
-	Large: true,
-	Play:  playFleetHalts,
+	Setup:  harness.Setup{ProviderLater: true},
+	Large:  true,
+	Plugin: true,
+	Play:   playFleetHalts,
 }
 
 const fleetLimit = 2

@@ -8,9 +8,10 @@ import (
 
 // SingleServerReplace is the scenario single-server-replace.
 var SingleServerReplace = harness.Scenario{
-	Name:    "single-server-replace",
-	Purpose: "The only server of a cluster is replaced in an upgrade. No acknowledged write is lost.",
-	Play:    playSingle,
+	Name:      "single-server-replace",
+	Purpose:   "The only server of a cluster is replaced in an upgrade. No acknowledged write is lost.",
+	OneServer: true,
+	Play:      playSingle,
 }
 
 func playSingle(ctx context.Context, r *harness.Run) {

@@ -11,9 +11,11 @@ import (
 
 // RotateAndRestore is the scenario rotate-and-restore.
 var RotateAndRestore = harness.Scenario{
-	Name:    "rotate-and-restore",
-	Purpose: "The only server gets a new key for Secrets, new certificates and a new token. Then the snapshot from before is restored.",
-	Setup:   harness.Setup{S3: true},
+	Name:      "rotate-and-restore",
+	Purpose:   "The only server gets a new key for Secrets, new certificates and a new token. Then the snapshot from before is restored.",
+	Setup:     harness.Setup{S3: true},
+	Plugin:    true,
+	OneServer: true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := startRotating(ctx, r, oneServer, rotations.EncryptionKeys)
 		c.rotatePlainly(ctx)

@@ -50,7 +50,8 @@ func rotationScenario(name, purpose string, s harness.Spec, subject rotations.Su
 		Name: name,
 		Purpose: purpose + " In a second rotation, Drover is killed after each write and a host loses power. Then a server is " +
 			"replaced, and the snapshot from before is restored.",
-		Setup: harness.Setup{S3: true},
+		Setup:  harness.Setup{S3: true},
+		Plugin: true,
 		Play: func(ctx context.Context, r *harness.Run) {
 			c := startRotating(ctx, r, s, subject)
 			c.rotatePlainly(ctx)
@@ -165,8 +166,9 @@ var TokenAdopted = harness.Scenario{
 	Name: "rotate-token-adopted",
 	Purpose: "A cluster of CAPRKE2, whose worker has the token of the servers, gets a new token. The worker survives a reboot, " +
 		"and a new worker and a new server join.",
-	Setup: harness.Setup{ProviderLater: true},
-	Play:  playRotateTokenAdopted,
+	Setup:  harness.Setup{ProviderLater: true},
+	Plugin: true,
+	Play:   playRotateTokenAdopted,
 }
 
 func playRotateTokenAdopted(ctx context.Context, r *harness.Run) {

@@ -12,6 +12,7 @@ var Three = harness.Scenario{
 	Name:    "rotate-three",
 	Purpose: "Three servers and a worker get new certificates, once and without faults.",
 	Setup:   harness.Setup{S3: true},
+	Plugin:  true,
 	Play:    playPlainRotation(threeServers),
 }
 
@@ -21,6 +22,7 @@ var One = harness.Scenario{
 	Purpose: "One server and a worker get new certificates, once and without faults.",
 	Short:   true,
 	Setup:   harness.Setup{S3: true},
+	Plugin:  true,
 	Play:    playPlainRotation(harness.Spec{Servers: 1, Workers: 1}),
 }
 

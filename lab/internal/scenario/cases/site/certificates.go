@@ -11,9 +11,10 @@ import (
 
 // WorkerCertificates is the scenario worker-certificates.
 var WorkerCertificates = harness.Scenario{
-	Name:    "worker-certificates",
-	Purpose: "The status has the expiry of a worker's certificates. With certificatesExpiryDays, the worker gets new ones, and its pods keep running.",
-	Play:    playWorkerCertificates,
+	Name:      "worker-certificates",
+	Purpose:   "The status has the expiry of a worker's certificates. With certificatesExpiryDays, the worker gets new ones, and its pods keep running.",
+	OneServer: true,
+	Play:      playWorkerCertificates,
 }
 
 func playWorkerCertificates(ctx context.Context, r *harness.Run) {

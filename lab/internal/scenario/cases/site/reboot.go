@@ -19,7 +19,8 @@ var RebootThree = harness.Scenario{
 	Name: "reboot-three",
 	Purpose: "Three servers and a worker reboot in order, while Drover is killed after each step. One host stays off: the rollout " +
 		"stops, and the MachineHealthCheck replaces nothing. Each host boots once.",
-	Play: playRebootThree,
+	Plugin: true,
+	Play:   playRebootThree,
 }
 
 func playRebootThree(ctx context.Context, r *harness.Run) {
@@ -51,7 +52,9 @@ var RebootSingle = harness.Scenario{
 	Name: "reboot-single",
 	Purpose: "The only server and its worker reboot, while Drover is killed after each step. For a second request, the server loses " +
 		"power before its reboot. Each host boots once for each request, also if its Machine forgets the reboot.",
-	Play: playRebootSingle,
+	Plugin:    true,
+	OneServer: true,
+	Play:      playRebootSingle,
 }
 
 func playRebootSingle(ctx context.Context, r *harness.Run) {

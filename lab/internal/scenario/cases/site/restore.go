@@ -24,7 +24,9 @@ var RestoreLocal = harness.Scenario{
 	Name: "restore-local",
 	Purpose: "The only server has no bucket. Its snapshots are listed, and a damaged one is refused. A restore that does not become " +
 		"healthy goes back to the present data. Restores succeed while Drover is killed after each step, and with a power loss.",
-	Play: playRestoreLocal,
+	Plugin:    true,
+	OneServer: true,
+	Play:      playRestoreLocal,
 }
 
 // snapshots is not RKE2's default, which minor-rolls-back uses.

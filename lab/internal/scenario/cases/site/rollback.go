@@ -25,6 +25,7 @@ var MinorRollsBack = harness.Scenario{
 	Purpose: "A minor upgrade of the only server fails twice, and the host goes back to its release and its snapshot: without a " +
 		"manager, and with a power loss in the middle. The status names the lost writes, the worker works, and the spec is set back.",
 	MinorUpgrade: true,
+	OneServer:    true,
 	Play:         playMinorRollsBack,
 }
 

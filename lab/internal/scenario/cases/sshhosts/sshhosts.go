@@ -36,8 +36,10 @@ var Guide = harness.Scenario{
 	Image:               vip.KubeVIPImage,
 	InfrastructureImage: "quay.io/k0sproject/k0smotron",
 	// The provider's manager takes the spare node.
-	Setup: harness.Setup{Nodes: harness.ManagerNodes, Hosts: len(allHosts), S3: true},
-	Play:  play,
+	Setup:  harness.Setup{Nodes: harness.ManagerNodes, Hosts: len(allHosts), S3: true},
+	Plugin: true,
+	Pages:  []string{"docs/ssh-hosts.md"},
+	Play:   play,
 }
 
 func play(ctx context.Context, r *harness.Run) {

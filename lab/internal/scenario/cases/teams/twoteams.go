@@ -19,6 +19,8 @@ var Two = harness.Scenario{
 	Programs: map[string]string{"bash": "bash", "nsenter": "util-linux"},
 	Helm:     true,
 	Setup:    harness.Setup{Nodes: harness.ManagerNodes, S3: true},
+	Plugin:   true,
+	Pages:    []string{"docs/multi-tenancy.md"},
 	Play:     play,
 }
 
