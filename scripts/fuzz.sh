@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: scripts/fuzz.sh --list | DURATION [NAME ...]
+# Usage: scripts/fuzz.sh --list | --packages | DURATION [NAME ...]
 # Runs the function FuzzNAME of each name, or all such functions. Go writes an input that fails to testdata/fuzz.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -9,19 +9,33 @@ list() {
 	{ echo Conversion && grep -rhoP --include='*_test.go' '^func Fuzz\K\w+' cmd internal test; } | LC_ALL=C sort
 }
 
-if [ "$1" = --list ]; then
+package_of() {
+	local file=internal/webhook/conversion/
+	[ "$1" = Conversion ] || file=$(grep -rlF --include='*_test.go' "func Fuzz$1(" cmd internal test) || return
+	echo "./${file%/*}"
+}
+
+case $1 in
+--list)
 	list
 	exit
-fi
+	;;
+--packages)
+	for name in $(list); do
+		echo "$name $(package_of "$name")"
+	done
+	exit
+	;;
+esac
 duration=$1
 shift
 names=("$@")
 [ $# -gt 0 ] || mapfile -t names < <(list)
 for name in "${names[@]}"; do
 	if [ "$name" = Conversion ]; then
-		go test -vet=off ./internal/webhook/conversion -run TestRoundTrip -count=1 -parallel 4 -timeout 0 -v -args -fuzz-time "$duration"
-	elif file=$(grep -rlF --include='*_test.go' "func Fuzz$name(" cmd internal test); then
-		go test -vet=off "./${file%/*}" -run '^$' -fuzz "^Fuzz$name\$" -fuzztime "$duration" -fuzzminimizetime 5x -timeout 0
+		go test -vet=off "$(package_of "$name")" -run TestRoundTrip -count=1 -parallel 4 -timeout 0 -v -args -fuzz-time "$duration"
+	elif package=$(package_of "$name"); then
+		go test -vet=off "$package" -run '^$' -fuzz "^Fuzz$name\$" -fuzztime "$duration" -fuzzminimizetime 5x -timeout 0
 	else
 		echo "No fuzz test is called $name. Choose from: $(list | xargs)" >&2
 		exit 1

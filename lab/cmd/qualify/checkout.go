@@ -5,20 +5,22 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"syscall"
 
 	"github.com/drover-project/drover/lab/internal/beside"
 	"github.com/drover-project/drover/lab/internal/qualify"
+	"github.com/drover-project/drover/lab/internal/qualify/catalog"
 )
 
 const (
 	// workDir has the logs, the lock, and the results of searches.
 	workDir = "bin/qualification"
 
-	buildProduct = "make drover kubectl-drover"
-	buildAll     = "make build conformance-program"
+	// buildAll links the product anew, because Go would keep a binary that was changed after its build.
+	buildAll = "rm -f bin/drover bin/kubectl-drover bin/lab && make build conformance-program && go build -o bin/replay ./test/replay"
 )
 
 // narrowing are variables with which make would test less, or something else, than the name of a check says.
@@ -52,22 +54,51 @@ func lockCheckout() (io.Closer, error) {
 	return dir, nil
 }
 
-// build runs make, and returns the product.
-func build(ctx context.Context, command string, out io.Writer) (qualify.Product, error) {
-	if err := qualify.Shell(ctx, command, nil, out); err != nil {
-		return qualify.Product{}, fmt.Errorf("failed to run `%s`: %w", command, err)
-	}
-	return qualify.Identify(ctx)
+// beginning is the checkout before the first check.
+type beginning struct {
+	product qualify.Product
+	// files has the digests of all files, which are quicker to compute than those of the inputs.
+	files, inputs qualify.Digests
 }
 
-// checkUnchanged compares the binaries, which labs run, and then the source, which other checks compile.
-func checkUnchanged(ctx context.Context, tested qualify.Product) error {
-	now, err := qualify.Identify(ctx)
-	if err == nil && now == tested {
-		now, err = build(ctx, buildProduct, io.Discard)
+// begin builds all that checks run. The digests come first, so that an edit during the build counts as a change.
+func begin(ctx context.Context, checks []qualify.Check) (b beginning, err error) {
+	if b.files, err = qualify.Measure(ctx, catalog.Checkout()); err != nil {
+		return b, err
 	}
-	if err == nil && now != tested {
-		return errors.New("the product has changed during the run, so the running checks do not count; edit and build in another checkout")
+	if b.inputs, err = qualify.Measure(ctx, checks...); err != nil {
+		return b, err
 	}
-	return err
+	if err := qualify.Shell(ctx, buildAll, nil, os.Stderr); err != nil {
+		return b, fmt.Errorf("failed to run `%s`: %w", buildAll, err)
+	}
+	b.product, err = qualify.Identify(ctx)
+	return b, err
+}
+
+var errChanged = errors.New("the product has changed during the run, so the running checks do not count; edit and build in another checkout")
+
+// unchanged reports whether the inputs of a check are the same. A failed fuzz test adds a file, so only a change of
+// the product is an error.
+func (b beginning) unchanged(ctx context.Context, c qualify.Check) (bool, error) {
+	product, err := qualify.Identify(ctx)
+	if err != nil {
+		return false, err
+	}
+	if product != b.product {
+		return false, errChanged
+	}
+	files, err := qualify.Measure(ctx, catalog.Checkout())
+	if err != nil || maps.Equal(files, b.files) {
+		return err == nil, err
+	}
+	inputs, err := qualify.Measure(ctx, c)
+	if err != nil {
+		return false, err
+	}
+	now, before := inputs.Of(c), b.inputs.Of(c)
+	if now.Product != before.Product {
+		return false, errChanged
+	}
+	return now == before, nil
 }

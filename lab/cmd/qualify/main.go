@@ -19,6 +19,8 @@ type options struct {
 	list, verify, again    bool
 	atOnce                 int
 	limit                  time.Duration
+	// named is true if arguments choose the checks.
+	named bool
 }
 
 func main() {
@@ -34,7 +36,7 @@ func newCommand() *cobra.Command {
 	var o options
 	c := &cobra.Command{
 		Use: "qualify [GROUP | NAME | PATTERN]...",
-		Long: "Runs the checks that the product of this checkout has not passed yet, and writes docs/tested.md.\n" +
+		Long: "Runs the checks that have not passed with the inputs of this checkout, and writes docs/tested.md.\n" +
 			"Call it as: make qualify QUALIFY=\"ARGUMENTS\". See docs/qualify.md.",
 		SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, patterns []string) error {
@@ -49,7 +51,7 @@ func newCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&o.brought, "brought", "", "directory with the binaries that the repository does not build; make passes BROUGHT")
-	f.BoolVar(&o.list, "list", false, "print the outcome of each check, and run none")
+	f.BoolVar(&o.list, "list", false, "print the outcome of each check and the likely duration of runs, and run none")
 	f.BoolVar(&o.verify, "verify", false, "run no check, and fail unless each has passed, or is flaky for a known cause")
 	f.BoolVar(&o.again, "again", false, "also run the checks that have passed")
 	f.IntVar(&o.atOnce, "at-once", capacity.Labs(), "number of small labs that run at the same time")

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/drover-project/drover/lab/internal/qualify"
@@ -15,6 +15,7 @@ import (
 )
 
 func (o *options) run(ctx context.Context, patterns []string, out io.Writer) error {
+	o.named = len(patterns) > 0
 	brought, err := catalog.ReadBrought(o.brought)
 	if err != nil {
 		return err
@@ -29,11 +30,19 @@ func (o *options) run(ctx context.Context, patterns []string, out io.Writer) err
 	if !o.onlyReads() {
 		return o.qualify(ctx, all, chosen, out)
 	}
-	result, err := o.load(ctx, buildProduct, all, out)
+	inputs, err := qualify.Measure(ctx, all...)
 	if err != nil {
 		return err
 	}
-	return o.conclude(result.Of(chosen), out)
+	result, err := o.load(ctx, inputs, all, out)
+	if err != nil {
+		return err
+	}
+	err = o.conclude(result.Of(chosen), out)
+	if o.list {
+		printEstimates(out, result, chosen, o.room())
+	}
+	return err
 }
 
 // checks returns the checks of the result, and those of this run.
@@ -59,27 +68,27 @@ func (o *options) resultFile() string {
 	return qualify.ResultFile
 }
 
-// load builds the product, and returns what the stored result says about it.
-func (o *options) load(ctx context.Context, command string, all []qualify.Check, out io.Writer) (*qualify.Result, error) {
+// load returns what the stored result says about the present inputs.
+func (o *options) load(ctx context.Context, inputs qualify.Digests, all []qualify.Check, out io.Writer) (*qualify.Result, error) {
 	stored, err := qualify.Read(o.resultFile())
 	if err != nil {
 		return nil, err
 	}
-	product, err := build(ctx, command, os.Stderr)
+	commit, err := qualify.Commit(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if len(stored.Records) > 0 && stored.Product != product {
-		_, _ = fmt.Fprintf(out, "%s is void for this product, which differs in: %s.\n", o.resultFile(), product.Differences(stored.Product))
-		if err := o.keepCopy(stored, out); err != nil {
-			return nil, err
-		}
+	result := stored.For(inputs, commit, all)
+	if changes := result.Changes(stored); len(stored.Records) > 0 && len(changes) > 0 {
+		_, _ = fmt.Fprintf(out, "%s is void for the checks with one of these inputs: %s.\n", o.resultFile(), strings.Join(changes, "; "))
 	}
-	commit, err := qualify.Commit(ctx)
-	return stored.For(product, commit, all), err
+	if result.Loses(stored) {
+		return result, o.keepCopy(stored, out)
+	}
+	return result, nil
 }
 
-// keepCopy saves a result that a run will replace. A stray file among the manifests must not cost hours of outcomes.
+// keepCopy saves a result whose attempts a run will drop. A stray file among the manifests must not cost hours of outcomes.
 func (o *options) keepCopy(void *qualify.Result, out io.Writer) error {
 	if o.onlyReads() {
 		return nil
@@ -95,7 +104,7 @@ func (o *options) keepCopy(void *qualify.Result, out io.Writer) error {
 func (o *options) onlyReads() bool { return o.list || o.verify }
 
 func (o *options) qualify(ctx context.Context, all, chosen []qualify.Check, out io.Writer) error {
-	run := qualify.Run{Room: o.atOnce, Again: o.again, Out: out}
+	run := qualify.Run{Room: o.room(), Again: o.again, Out: out}
 	if o.limit > 0 {
 		run.Until = time.Now().Add(o.limit)
 	}
@@ -107,10 +116,14 @@ func (o *options) qualify(ctx context.Context, all, chosen []qualify.Check, out 
 	if run.Logs, err = filepath.Abs(workDir); err != nil {
 		return err
 	}
-	if run.Result, err = o.load(ctx, buildAll, all, out); err != nil {
+	began, err := begin(ctx, all)
+	if err != nil {
 		return err
 	}
-	run.Unchanged = func(ctx context.Context) error { return checkUnchanged(ctx, run.Result.Product) }
+	if run.Result, err = o.load(ctx, began.inputs, all, out); err != nil {
+		return err
+	}
+	run.Result.Product, run.Unchanged = began.product, began.unchanged
 	run.Save = run.Result.Publish
 	if o.search != "" {
 		run.Save = func() error { return run.Result.Write(o.resultFile()) }
@@ -136,7 +149,7 @@ func (o *options) conclude(result *qualify.Result, out io.Writer) error {
 		return errors.New("checks have failed")
 	case slices.ContainsFunc(result.Records, (*qualify.Record).IsPending):
 		return errors.New("checks remain; `make qualify` runs them")
-	case o.verify && len(result.Having(qualify.NotRun)) > 0:
+	case (o.verify || o.named) && len(result.Having(qualify.NotRun)) > 0:
 		return errors.New("checks have not run; bring what they need, and run `make qualify`")
 	case o.verify && slices.ContainsFunc(result.Having(qualify.Flaky), (*qualify.Record).LacksCause):
 		return fmt.Errorf("a failure has no cause; find the cause, and write it into the failed attempt in %s", o.resultFile())

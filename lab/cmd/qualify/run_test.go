@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"io"
 	"os"
 	"regexp"
@@ -10,6 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/lab/internal/qualify"
+	"github.com/drover-project/drover/lab/internal/qualify/catalog"
 )
 
 func TestWhenTheCommandFails(t *testing.T) {
@@ -26,7 +28,7 @@ func TestWhenTheCommandFails(t *testing.T) {
 		"lacking": {qualify.Record{Lacks: []string{"root"}}, true, false},
 		"in part": {qualify.Record{Skipped: []string{"TestA"}}, true, false},
 	} {
-		for o, succeeds := range map[options]bool{{}: test.runs, {verify: true}: test.verifies, {list: true}: true} {
+		for o, succeeds := range map[options]bool{{}: test.runs, {verify: true}: test.verifies, {list: true}: true, {named: true}: test.runs && test.record.Outcome() != qualify.NotRun} {
 			if err := o.conclude(&qualify.Result{Records: []*qualify.Record{&test.record}}, io.Discard); (err == nil) != succeeds {
 				t.Errorf("%s with %+v: got the error %v", name, o, err)
 			}
@@ -36,16 +38,44 @@ func TestWhenTheCommandFails(t *testing.T) {
 
 func TestAVoidResultIsKept(t *testing.T) {
 	g := NewWithT(t)
-	binary, err := os.Executable()
-	g.Expect(err).NotTo(HaveOccurred())
-	t.Setenv("BINARY", binary)
 	t.Chdir(t.TempDir())
 	g.Expect(os.MkdirAll(workDir, 0o755)).To(Succeed())
 	o, out := options{search: "1-1"}, &strings.Builder{}
 	earlier := &qualify.Result{Records: []*qualify.Record{{Name: "soak/1", Attempts: []qualify.Attempt{{Passed: true}}}}}
 	g.Expect(earlier.Write(o.resultFile())).To(Succeed())
 
-	const buildAnother = `git init -q; ln -s "$BINARY" bin/drover; ln -s "$BINARY" bin/kubectl-drover`
-	g.Expect(o.load(t.Context(), buildAnother, nil, out)).To(HaveField("Records", BeEmpty()))
+	g.Expect(qualify.Shell(t.Context(), "git init -q", nil, t.Output())).To(Succeed())
+	manager := qualify.Input{Name: "manager", Product: true}
+	checks := []qualify.Check{{Name: "soak/1", Inputs: []qualify.Input{manager}}}
+	g.Expect(o.load(t.Context(), qualify.Digests{"manager": {All: "2", Product: "2"}}, checks, out)).
+		To(HaveField("Records", HaveExactElements(HaveField("Attempts", BeEmpty()))))
+	g.Expect(out.String()).To(ContainSubstring("one of these inputs: manager."))
 	g.Expect(qualify.Read(regexp.MustCompile(workDir + `/void\S+`).FindString(out.String()))).To(Equal(earlier))
+}
+
+func TestAnEditDuringARun(t *testing.T) {
+	g := NewWithT(t)
+	binary, err := os.Executable()
+	g.Expect(err).NotTo(HaveOccurred())
+	t.Chdir(t.TempDir())
+	edit := func(command string) {
+		g.Expect(qualify.Shell(t.Context(), command, []string{"BINARY=" + binary}, t.Output())).To(Succeed())
+	}
+	edit(`git init -q; mkdir bin; echo /bin >.gitignore; ln -s "$BINARY" bin/drover; touch bin/kubectl-drover code test`)
+	c := qualify.Check{Inputs: []qualify.Input{{Name: "code", Product: true, Files: []string{"code"}}, {Name: "test", Files: []string{"test"}}}}
+	var b beginning
+	var errs [3]error
+	b.product, errs[0] = qualify.Identify(t.Context())
+	b.files, errs[1] = qualify.Measure(t.Context(), catalog.Checkout())
+	b.inputs, errs[2] = qualify.Measure(t.Context(), c)
+	g.Expect(errors.Join(errs[:]...)).To(Succeed())
+
+	edit("touch other")
+	g.Expect(b.unchanged(t.Context(), c)).To(BeTrue())
+	edit("echo >test")
+	g.Expect(b.unchanged(t.Context(), c)).To(BeFalse())
+	for _, command := range []string{"echo >code", ": >code; echo >bin/kubectl-drover"} {
+		edit(command)
+		g.Expect(b.unchanged(t.Context(), c)).Error().To(MatchError(errChanged), command)
+	}
 }

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// memoryEach is what a lab takes at its peak, in bytes; 3.6 GiB were seen.
-const memoryEach = 4 << 30
+// LabMemory is what a lab takes at its peak, in MiB; 3.6 GiB were seen.
+const LabMemory = 4 << 10
 
 // watchesEach are the inotify instances of a lab at its peak: 17 for each of four servers. Linux lets a user have 128
 // of them unless told otherwise, and whoever gets none does not notice what changes: a kubelet its static pods, a machine
@@ -29,9 +29,17 @@ func Labs() int {
 			room = min(room, most/watchesEach)
 		}
 	}
-	var info unix.Sysinfo_t
-	if unix.Sysinfo(&info) == nil {
-		room = min(room, int(info.Totalram*uint64(info.Unit)/memoryEach))
+	if memory := Memory(); memory > 0 {
+		room = min(room, memory/LabMemory)
 	}
 	return max(room, 1)
+}
+
+// Memory returns the memory of this computer in MiB, or 0 if it is unknown.
+func Memory() int {
+	var info unix.Sysinfo_t
+	if unix.Sysinfo(&info) != nil {
+		return 0
+	}
+	return int(info.Totalram * uint64(info.Unit) >> 20)
 }

@@ -66,7 +66,8 @@ func (r *Result) page() ([]byte, error) {
 	t, err := template.New(pageFile).Funcs(template.FuncMap{
 		"sentence": r.sentence, "counts": r.counts, "names": names, "byReason": byReason, "text": plainText.Replace,
 		"origins": func() []string { return r.distinct(func(a Attempt) []string { return a.With }) },
-		"days":    r.days,
+		"days":    r.days, "users": r.users,
+		"commits": func() []string { return r.distinct(func(a Attempt) []string { return strings.Fields(a.Commit) }) },
 	}).Parse(pageTemplate)
 	if err != nil {
 		return nil, err
@@ -98,12 +99,24 @@ func (r *Result) days() string {
 	return dates[0] + " to " + dates[len(dates)-1]
 }
 
-// distinct returns the sorted values of all attempts.
+// users returns the checks that have an input: their names, or their number if there are many.
+func (r *Result) users(input string) string {
+	const mostNames = 4
+	records := slices.DeleteFunc(slices.Clone(r.Records), func(record *Record) bool { return !slices.Contains(record.Inputs, input) })
+	if len(records) > mostNames {
+		return fmt.Sprint(len(records), " checks")
+	}
+	return names(records)
+}
+
+// distinct returns the sorted values of all attempts with the present inputs.
 func (r *Result) distinct(of func(Attempt) []string) []string {
 	var values []string
 	for _, record := range r.Records {
 		for _, a := range record.Attempts {
-			values = append(values, of(a)...)
+			if a.Digest == record.Digest {
+				values = append(values, of(a)...)
+			}
 		}
 	}
 	slices.Sort(values)

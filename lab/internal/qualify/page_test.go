@@ -46,3 +46,20 @@ func TestThePageSaysWhatHasNotPassed(t *testing.T) {
 		g.Expect(r.page()).To(ContainSubstring(part))
 	}
 }
+
+func TestThePageSaysWhatAResultBelongsTo(t *testing.T) {
+	g := NewWithT(t)
+	stale := Attempt{Passed: true, Date: "2026-12-01", Digest: "before", Commit: "aaa"}
+	r := &Result{Commit: "ccc", Inputs: map[string]string{"manager": "123", "plugin": "456"}, Records: []*Record{
+		{Name: "soak/1", Inputs: []string{"manager"}, Digest: "a", Attempts: []Attempt{stale, {Passed: true, Date: "2027-01-01", Digest: "a", Commit: "bbb"}}},
+		{Name: "soak/2", Inputs: []string{"manager", "plugin"}, Digest: "b", Attempts: []Attempt{{Passed: true, Date: "2027-01-02", Digest: "b", Commit: "ccc"}}},
+		{Name: "soak/3", Digest: "c", Attempts: []Attempt{stale}},
+	}}
+	for _, part := range []string{
+		"2 passed, 0 flaky, 0 failed, 1 not run.", "- `soak/3`: An input has changed since the last pass.",
+		"Not every check has run with these very files.", "ran on 2027-01-01 to 2027-01-02, at bbb, ccc.\n\n| input",
+		"| manager | `123` | `soak/1`, `soak/2` |\n| plugin | `456` | `soak/2` |\n\n",
+	} {
+		g.Expect(r.page()).To(ContainSubstring(part))
+	}
+}

@@ -25,19 +25,35 @@ const guard = `(read -r _ <&3; kill 0) >/dev/null 2>&1 & exec sh -ec "$1" 3<&-`
 
 // Shell runs a command, and returns when all its processes have closed their output.
 func Shell(ctx context.Context, command string, env []string, out io.Writer) error {
+	_, err := shellIn(ctx, "", command, env, out)
+	return err
+}
+
+// shellIn is Shell in a directory, "" for the current one.
+func shellIn(ctx context.Context, dir, command string, env []string, out io.Writer) (usage, error) {
 	watched, held, err := os.Pipe()
 	if err != nil {
-		return err
+		return usage{}, err
 	}
 	defer func() { _, _ = watched.Close(), held.Close() }()
 	cmd := exec.CommandContext(ctx, "sh", "-c", guard, "sh", command)
+	cmd.Dir = dir
 	// Wait does not wait for the writers of a plain file.
 	output := io.MultiWriter(out)
-	cmd.Env, cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = append(os.Environ(), env...), output, output, []*os.File{watched}
+	cmd.Env, cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = append(cmd.Environ(), env...), output, output, []*os.File{watched}
 	// Ctrl-C reaches only the run, which can so tell an interruption from a failure.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel, cmd.WaitDelay = held.Close, endTime
-	return cmd.Run()
+	if err := cmd.Start(); err != nil {
+		return usage{}, err
+	}
+	stop := meter(cmd.Process.Pid)
+	err = cmd.Wait()
+	used := stop()
+	if state := cmd.ProcessState; state != nil {
+		used.cpu = max(used.cpu, state.UserTime()+state.SystemTime())
+	}
+	return used, err
 }
 
 // ending is how the command of a check has ended.
@@ -45,6 +61,7 @@ type ending struct {
 	check   Check
 	log     string
 	took    time.Duration
+	used    usage
 	passed  bool
 	skipped []string
 	// err is failed I/O of the run, and says nothing about the check.
@@ -60,14 +77,30 @@ func execute(ctx context.Context, c Check, dir string) ending {
 	ctx, cancel := context.WithTimeout(ctx, hangTime)
 	defer cancel()
 	began, skippedFile := time.Now(), log.Name()+".skipped"
-	_, _ = fmt.Fprintln(log, "$", c.Command)
-	failure := errors.Join(Shell(ctx, c.Command, append([]string{"SKIPPED=" + skippedFile}, c.Env...), log), ctx.Err())
+	_, _ = fmt.Fprintln(log, "$", c.commandLine())
+	env, confinement := append([]string{"SKIPPED=" + skippedFile}, c.Env...), ""
+	if c.Confined {
+		confinement = strings.TrimSuffix(log.Name(), ".log")
+		defer func() { _ = os.RemoveAll(confinement) }()
+		if err := confine(c, confinement); err != nil {
+			return ending{check: c, err: errors.Join(err, log.Close())}
+		}
+	}
+	var used usage
+	var failure error
+	if c.Prepare != "" {
+		failure = Shell(ctx, c.Prepare, env, log)
+	}
+	if failure == nil {
+		used, failure = shellIn(ctx, confinement, c.Command, env, log)
+	}
+	failure = errors.Join(failure, ctx.Err())
 	if failure != nil {
 		_, err = fmt.Fprintln(log, failure)
 	}
 	skipped, readErr := distinctLines(skippedFile)
 	return ending{
-		check: c, log: log.Name(), took: time.Since(began), passed: failure == nil, skipped: skipped,
+		check: c, log: log.Name(), took: time.Since(began), used: used, passed: failure == nil, skipped: skipped,
 		err: errors.Join(err, readErr, log.Close()),
 	}
 }

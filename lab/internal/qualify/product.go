@@ -18,13 +18,13 @@ const (
 	pluginFile  = "bin/kubectl-drover"
 )
 
-// manifestPaths are the manifests, and what packs and installs them, as pathspecs of git.
-var manifestPaths = []string{
+// ManifestPaths are the manifests, and what packs and installs them, as pathspecs of git.
+var ManifestPaths = []string{
 	"config", "templates", "metadata.yaml", "scripts/install.sh", "scripts/migrate.sh", "scripts/release.sh", "tools/release",
 	":!*.md", ":!*_test.go",
 }
 
-// Product identifies what the checks test, by digests of SHA-256.
+// Product identifies the files that a run has built, by digests of SHA-256.
 type Product struct {
 	Manager   string `json:"manager"`
 	Plugin    string `json:"plugin"`
@@ -32,22 +32,6 @@ type Product struct {
 	// Go and Platform say how to get the same binaries again.
 	Go       string `json:"go"`
 	Platform string `json:"platform"`
-}
-
-// Differences names the parts in which a product differs from an earlier one.
-func (p Product) Differences(earlier Product) string {
-	var parts []string
-	add := func(differs bool, part string) {
-		if differs {
-			parts = append(parts, part)
-		}
-	}
-	add(p.Manager != earlier.Manager, "the manager")
-	add(p.Plugin != earlier.Plugin, "the plugin")
-	add(p.Manifests != earlier.Manifests, "the manifests")
-	add(p.Go != earlier.Go, "Go "+p.Go+" instead of "+earlier.Go)
-	add(p.Platform != earlier.Platform, p.Platform+" instead of "+earlier.Platform)
-	return strings.Join(parts, ", ")
 }
 
 // Identify returns the product that is built in the current directory.
@@ -79,12 +63,10 @@ func Commit(ctx context.Context) (string, error) {
 }
 
 func digestOfManifests(ctx context.Context) (string, error) {
-	list, err := git(ctx, append([]string{"ls-files", "-z", "--cached", "--others", "--exclude-standard", "--"}, manifestPaths...)...)
+	files, err := listFiles(ctx, ManifestPaths)
 	if err != nil {
 		return "", err
 	}
-	files := strings.FieldsFunc(list, func(r rune) bool { return r == 0 })
-	slices.Sort(files) // git lists new files first
 	sum := sha256.New()
 	for _, file := range files {
 		digest, err := digestOf(file)
@@ -97,6 +79,14 @@ func digestOfManifests(ctx context.Context) (string, error) {
 		_, _ = fmt.Fprintf(sum, "%s  %s\n", digest, file)
 	}
 	return fmt.Sprintf("%x", sum.Sum(nil)), nil
+}
+
+// listFiles returns the sorted files that git tracks or would add.
+func listFiles(ctx context.Context, pathspecs []string) ([]string, error) {
+	list, err := git(ctx, append([]string{"ls-files", "-z", "--cached", "--others", "--exclude-standard", "--"}, pathspecs...)...)
+	files := strings.FieldsFunc(list, func(r rune) bool { return r == 0 })
+	slices.Sort(files) // git lists new files first
+	return files, err
 }
 
 func digestOf(file string) (string, error) {

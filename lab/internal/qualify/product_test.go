@@ -28,7 +28,11 @@ func TestWhatChangesTheProduct(t *testing.T) {
 		{"mv config/a.yaml config/b.yaml", "the manifests"},
 	} {
 		now := after(step[0])
-		g.Expect(now.Differences(before)).To(Equal(step[1]), step[0])
+		for part, differs := range map[string]bool{
+			"the manager": now.Manager != before.Manager, "the plugin": now.Plugin != before.Plugin, "the manifests": now.Manifests != before.Manifests,
+		} {
+			g.Expect(differs).To(Equal(part == step[1]), "%s changes %s", step[0], part)
+		}
 		before = now
 	}
 }

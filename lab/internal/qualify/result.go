@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -23,20 +24,29 @@ const (
 	NotRun Outcome = "not run"
 )
 
-// Result has all attempts with one product.
+// Result has the attempts of all checks.
 type Result struct {
+	// Product is what the last run has built.
 	Product Product `json:"product"`
 	// Commit has the source of the product. It is empty if the checkout had changes.
-	Commit  string    `json:"commit,omitempty"`
-	Records []*Record `json:"checks"`
+	Commit string `json:"commit,omitempty"`
+	// Inputs has the digest of each input, by its name. Without any, the whole result belongs to Product.
+	Inputs  map[string]string `json:"inputs,omitempty"`
+	Records []*Record         `json:"checks"`
 }
 
-// Record has the attempts of one check.
+// Record has the attempts of one check, since the last change of a part of the product that the check runs.
 type Record struct {
 	Name    string `json:"name"`
 	Command string `json:"command"`
-	// Seconds is the duration of the last pass, also with an earlier product. It serves only to estimate the time left.
-	Seconds int `json:"seconds,omitempty"`
+	// Inputs are the names of the check's inputs. Digest is that of all of them, and ProductDigest that of Drover's parts.
+	Inputs        []string `json:"inputs,omitempty"`
+	Digest        string   `json:"digest,omitempty"`
+	ProductDigest string   `json:"productDigest,omitempty"`
+	// Seconds, CPUSeconds and MemoryMiB describe the last pass, also with other inputs. They serve only to plan a run.
+	Seconds    int `json:"seconds,omitempty"`
+	CPUSeconds int `json:"cpuSeconds,omitempty"`
+	MemoryMiB  int `json:"memoryMiB,omitempty"`
 	// Lacks is what the computer lacked to begin the check.
 	Lacks []string `json:"lacks,omitempty"`
 	// Skipped are the tests that the last run has left out. Such a run is no attempt, unless it fails.
@@ -52,12 +62,16 @@ type Attempt struct {
 	// Time tells the attempts of one day apart. It does not order them, because each workstation has its own clock.
 	Time string   `json:"time,omitempty"`
 	With []string `json:"with,omitempty"`
+	// Digest is that of the record during the attempt. A pass counts only while the record has the same.
+	Digest string `json:"digest,omitempty"`
+	// Commit is that of the result during the attempt.
+	Commit string `json:"commit,omitempty"`
 	// Cause explains a failure. A developer writes it into the file.
 	Cause string `json:"cause,omitempty"`
 }
 
 func (a Attempt) equals(b Attempt) bool {
-	return a.Passed == b.Passed && a.Date == b.Date && a.Time == b.Time && slices.Equal(a.With, b.With)
+	return a.Passed == b.Passed && a.Date == b.Date && a.Time == b.Time && a.Digest == b.Digest && slices.Equal(a.With, b.With)
 }
 
 // Outcome returns what the attempts show.
@@ -67,6 +81,8 @@ func (r *Record) Outcome() Outcome {
 		return NotRun
 	case !r.last().Passed:
 		return Failed
+	case r.last().Digest != r.Digest:
+		return NotRun
 	case slices.ContainsFunc(r.Attempts, func(a Attempt) bool { return !a.Passed }):
 		return Flaky
 	}
@@ -80,10 +96,16 @@ func (r *Record) last() Attempt {
 	return r.Attempts[len(r.Attempts)-1]
 }
 
-// isDone reports whether the last attempt has passed, with all the user's files that the check has now.
-func (r *Record) isDone(c Check) bool {
-	isNew := func(origin string) bool { return !slices.Contains(r.last().With, origin) }
-	return r.last().Passed && !slices.ContainsFunc(c.With, isNew)
+// IsDone reports whether the last attempt has passed, with the inputs and the user's files that the check has now.
+func (r *Record) IsDone(c Check) bool {
+	last := r.last()
+	isNew := func(origin string) bool { return !slices.Contains(last.With, origin) }
+	return last.Passed && last.Digest == r.Digest && !slices.ContainsFunc(c.With, isNew)
+}
+
+// continues reports whether the attempts of another record are also those of this one.
+func (r *Record) continues(other *Record) bool {
+	return other != nil && other.Command == r.Command && other.ProductDigest == r.ProductDigest
 }
 
 // merge takes the stored attempts with their causes, and puts those that are not stored yet after them.
@@ -97,27 +119,54 @@ func (r *Record) merge(stored *Record) {
 	r.Attempts = slices.Concat(stored.Attempts, unsaved)
 }
 
-// For returns what remains of a result for a product and a list of checks. Attempts remain only if neither the product
-// nor the command has changed.
-func (r *Result) For(product Product, commit string, checks []Check) *Result {
-	next := &Result{Product: product, Commit: commit}
-	if r.Product == product && r.Commit != "" {
+// For returns what remains of a result for a checkout and a list of checks. A check keeps its attempts unless its
+// command, or a part of the product that it runs, has changed. After a change of a test, its failures so stay known.
+func (r *Result) For(digests Digests, commit string, checks []Check) *Result {
+	next := &Result{Product: r.Product, Commit: commit, Inputs: map[string]string{}}
+	for name, digest := range digests {
+		next.Inputs[name] = digest.All
+	}
+	if maps.Equal(r.Inputs, next.Inputs) && r.Commit != "" {
 		next.Commit = r.Commit
 	}
 	for _, c := range checks {
-		record := Record{Name: c.Name, Command: c.Command}
-		if previous := r.Record(c.Name); previous != nil {
-			record.Seconds = previous.Seconds
-			if r.Product == product && previous.Command == c.Command {
-				record = *previous
-			}
-		}
-		if len(record.Attempts) == 0 {
-			record.Lacks = c.Lacks
-		}
-		next.Records = append(next.Records, &record)
+		next.Records = append(next.Records, nextRecord(r.Record(c.Name), c, digests.Of(c)))
 	}
 	return next
+}
+
+// nextRecord returns the record of a check. The previous one may be nil.
+func nextRecord(previous *Record, c Check, digest Digest) *Record {
+	record := &Record{Name: c.Name, Command: c.commandLine(), Digest: digest.All, ProductDigest: digest.Product}
+	for _, input := range c.Inputs {
+		record.Inputs = append(record.Inputs, input.Name)
+	}
+	if previous != nil {
+		record.Seconds, record.CPUSeconds, record.MemoryMiB = previous.Seconds, previous.CPUSeconds, previous.MemoryMiB
+	}
+	if record.continues(previous) {
+		record.Attempts = previous.Attempts
+		if previous.Digest == record.Digest {
+			record.Skipped = previous.Skipped
+		}
+	}
+	if record.Outcome() == NotRun {
+		record.Lacks = c.Lacks
+	}
+	return record
+}
+
+// Changes returns the sorted names of the inputs that are new or differ from those of an earlier result.
+func (r *Result) Changes(earlier *Result) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.Inputs)), func(name string) bool { return r.Inputs[name] == earlier.Inputs[name] })
+}
+
+// Loses reports whether an earlier result has attempts that this one lacks.
+func (r *Result) Loses(earlier *Result) bool {
+	return slices.ContainsFunc(earlier.Records, func(previous *Record) bool {
+		record := r.Record(previous.Name)
+		return len(previous.Attempts) > 0 && (record == nil || !record.continues(previous))
+	})
 }
 
 // Record returns the record of a check, or nil.
@@ -177,8 +226,7 @@ func (r *Result) Write(file string) error {
 		return err
 	}
 	for _, record := range r.Records {
-		edited := stored.Record(record.Name)
-		if stored.Product == r.Product && edited != nil && edited.Command == record.Command {
+		if edited := stored.Record(record.Name); record.continues(edited) {
 			record.merge(edited)
 		}
 	}

@@ -24,8 +24,8 @@ var ErrInterrupted = errors.New("the run was interrupted; the same command conti
 // Run runs checks, and adds their attempts to a result.
 type Run struct {
 	Result *Result
-	// Room is the number of small labs that may run at a time.
-	Room int
+	// Room is what the checks may take of the computer together.
+	Room Room
 	// Again also runs the checks that have passed.
 	Again bool
 	// Until, if set, is the time by which a check must be likely to end. Other checks do not begin.
@@ -33,8 +33,8 @@ type Run struct {
 	// Logs is the absolute path of a directory for the output of checks.
 	Logs string
 	Out  io.Writer
-	// Unchanged returns an error unless the product is still that of the result.
-	Unchanged func(context.Context) error
+	// Unchanged reports whether the inputs of a check are still those of the result. An error ends the run.
+	Unchanged func(context.Context, Check) (bool, error)
 	// Save stores the result.
 	Save func() error
 
@@ -46,7 +46,7 @@ type Run struct {
 }
 
 type started struct {
-	Check
+	job
 	at time.Time
 }
 
@@ -70,12 +70,17 @@ func (r *Run) Do(ctx context.Context, checks []Check) error {
 			r.report("running", strings.Join(slices.Sorted(maps.Keys(r.running)), ", "))
 		case e := <-endings:
 			delete(r.running, e.check.Name)
-			err := errors.Join(e.err, r.Unchanged(ctx))
+			unchanged, err := r.Unchanged(ctx, e.check)
 			if ctx.Err() != nil {
 				return ErrInterrupted
 			}
-			if err != nil {
+			if err := errors.Join(e.err, err); err != nil {
 				return err
+			}
+			if e.passed && !unchanged {
+				r.ended++
+				r.report(string(NotRun), e.check.Name+": an input has changed during the run")
+				continue
 			}
 			r.record(e)
 			if err := r.waitUntilSaved(ctx, e.check); err != nil {
@@ -118,7 +123,7 @@ func (r *Run) due(checks []Check) []Check {
 		record := r.Result.Record(c.Name)
 		switch {
 		case len(c.Lacks) > 0:
-		case record.isDone(c) && !r.Again:
+		case record.IsDone(c) && !r.Again:
 		case record.Outcome() == Failed, len(record.Skipped) > 0:
 			last = append(last, c)
 		default:
@@ -128,27 +133,31 @@ func (r *Run) due(checks []Check) []Check {
 	return append(first, last...)
 }
 
-// start begins checks, in their order, as long as the next one has room.
+// start begins checks as long as one has room.
 func (r *Run) start(ctx context.Context, endings chan<- ending) {
 	if !r.Until.IsZero() {
 		r.queue = slices.DeleteFunc(r.queue, func(c Check) bool { return r.Result.estimate(c) > time.Until(r.Until) })
 	}
-	for len(r.queue) > 0 && r.size(r.queue[0]) <= r.free() {
-		c := r.queue[0]
-		r.queue, r.running[c.Name] = r.queue[1:], started{c, time.Now()}
-		r.report("begins", c.Name)
-		go func() { endings <- execute(ctx, c, r.Logs) }()
+	for {
+		queue := r.Result.jobs(r.queue, r.Room)
+		i := next(queue, r.runningJobs(time.Now()), r.Room)
+		if i < 0 {
+			return
+		}
+		j := queue[i]
+		r.queue, r.running[j.Name] = slices.Delete(r.queue, i, i+1), started{j, time.Now()}
+		r.report("begins", j.Name)
+		go func() { endings <- execute(ctx, j.Check, r.Logs) }()
 	}
 }
 
-func (r *Run) size(c Check) int { return min(c.Size, r.Room) }
-
-func (r *Run) free() int {
-	free := r.Room
+func (r *Run) runningJobs(now time.Time) []job {
+	var jobs []job
 	for _, s := range r.running {
-		free -= r.size(s.Check)
+		s.left = max(s.left-now.Sub(s.at), 0)
+		jobs = append(jobs, s.job)
 	}
-	return free
+	return jobs
 }
 
 // record adds an attempt. After its first failure in a row, a check gets another attempt at the end of the run.
@@ -164,7 +173,7 @@ func (r *Run) record(e ending) {
 	r.attempted = append(r.attempted, e.check.Name)
 	text := fmt.Sprintf("%s (%s)", e.check.Name, e.took.Round(time.Second))
 	if e.passed {
-		record.Seconds = int(e.took.Seconds()) + 1
+		record.Seconds, record.CPUSeconds, record.MemoryMiB = int(e.took.Seconds())+1, int(e.used.cpu.Seconds())+1, e.used.memory
 	} else {
 		text += ", see " + e.log
 		if record.Outcome() != Failed {
@@ -172,29 +181,24 @@ func (r *Run) record(e ending) {
 		}
 	}
 	now := time.Now().UTC()
-	attempt := Attempt{Passed: e.passed, Date: now.Format(time.DateOnly), Time: now.Format(time.TimeOnly), With: e.check.With}
-	record.Attempts = append(record.Attempts, attempt)
+	record.Attempts = append(record.Attempts, Attempt{
+		Passed: e.passed, Date: now.Format(time.DateOnly), Time: now.Format(time.TimeOnly), With: e.check.With,
+		Digest: record.Digest, Commit: r.Result.Commit,
+	})
 	r.report(string(record.Outcome()), text)
 }
 
 func (r *Run) report(event, text string) {
-	left := r.timeLeft(time.Now()).Round(time.Minute)
-	_, _ = fmt.Fprintf(r.Out, "[%d/%d, %dh%02dm left] %-7s %s\n",
-		r.ended, r.ended+len(r.running)+len(r.queue), int(left.Hours()), int(left.Minutes())%60, event, text)
+	_, _ = fmt.Fprintf(r.Out, "[%d/%d, %s left] %-7s %s\n", r.ended, r.ended+len(r.running)+len(r.queue), Hours(r.timeLeft(time.Now())), event, text)
 }
 
 // timeLeft estimates the rest of the run.
 func (r *Run) timeLeft(now time.Time) time.Duration {
-	var work, longest time.Duration
-	add := func(c Check, elapsed time.Duration) {
-		left := max(r.Result.estimate(c)-elapsed, 0)
-		work, longest = work+left*time.Duration(r.size(c)), max(longest, left)
-	}
-	for _, c := range r.queue {
-		add(c, 0)
-	}
-	for _, s := range r.running {
-		add(s.Check, now.Sub(s.at))
-	}
-	return max(work/time.Duration(r.Room), longest)
+	return finish(r.Result.jobs(r.queue, r.Room), r.runningJobs(now), r.Room)
+}
+
+// Hours returns a duration as text, such as 2h05m.
+func Hours(d time.Duration) string {
+	d = d.Round(time.Minute)
+	return fmt.Sprintf("%dh%02dm", int(d.Hours()), int(d.Minutes())%60)
 }

@@ -3,6 +3,7 @@ package qualify
 import (
 	"context"
 	"errors"
+	"maps"
 	"os"
 	"strings"
 	"testing"
@@ -14,11 +15,21 @@ import (
 
 const stored = "result.json"
 
-var product = Product{Manager: "m", Plugin: "p", Manifests: "y"}
+var (
+	product = Digests{"manager": {"m", "m"}, "plugin": {"p", "p"}, "lab": {All: "l"}}
+	inputs  = []Input{{Name: "manager", Product: true}, {Name: "lab"}}
+)
+
+// changed returns the digests after a change of one input.
+func changed(input string) Digests {
+	digests := maps.Clone(product)
+	digests[input] = Digest{"2", "2"}
+	return digests
+}
 
 // check returns a check that notes its name in the file "ran".
 func check(name, command string) Check {
-	return Check{Name: "test/" + name, Command: "echo " + name + " >>ran; " + command, Size: 1, Estimate: time.Hour}
+	return Check{Name: "test/" + name, Command: "echo " + name + " >>ran; " + command, Inputs: inputs, Size: 1, MaxCores: 1, Estimate: time.Hour}
 }
 
 // ran returns the names of the checks since the last call.
@@ -43,15 +54,16 @@ func outcomes(t *testing.T) (all []Outcome) {
 }
 
 // newRun continues the stored result, as a new process would.
-func newRun(t *testing.T, p Product, checks []Check) *Run {
+func newRun(t *testing.T, p Digests, checks []Check) *Run {
 	result := read(t).For(p, "c", checks)
 	return &Run{
-		Result: result, Room: 1, Logs: t.TempDir(), Out: &strings.Builder{},
-		Unchanged: func(context.Context) error { return nil }, Save: func() error { return result.Write(stored) },
+		Result: result, Room: Room{Labs: 1, Cores: 1}, Logs: t.TempDir(), Out: &strings.Builder{},
+		Unchanged: func(context.Context, Check) (bool, error) { return true, nil },
+		Save:      func() error { return result.Write(stored) },
 	}
 }
 
-func play(t *testing.T, p Product, checks ...Check) []string {
+func play(t *testing.T, p Digests, checks ...Check) []string {
 	t.Helper()
 	NewWithT(t).Expect(newRun(t, p, checks).Do(t.Context(), checks)).To(Succeed())
 	return ran()
@@ -92,27 +104,66 @@ func TestAgainKeepsFailures(t *testing.T) {
 
 func TestWhatVoidsAPass(t *testing.T) {
 	for name, test := range map[string]struct {
-		change func(*Product, *Check)
+		input  string
+		change func(*Check)
 		runs   int
 	}{
-		"nothing":               {func(*Product, *Check) {}, 0},
-		"a binary is gone":      {func(_ *Product, c *Check) { c.With, c.Lacks = nil, []string{"rke2"} }, 0},
-		"the manager":           {func(p *Product, _ *Check) { p.Manager = "2" }, 1},
-		"the plugin":            {func(p *Product, _ *Check) { p.Plugin = "2" }, 1},
-		"the manifests":         {func(p *Product, _ *Check) { p.Manifests = "2" }, 1},
-		"the command":           {func(_ *Product, c *Check) { c.Command += " --more" }, 1},
-		"another user's binary": {func(_ *Product, c *Check) { c.With = []string{"rke2: 2"} }, 1},
+		"nothing":               {"", func(*Check) {}, 0},
+		"a binary is gone":      {"", func(c *Check) { c.With, c.Lacks = nil, []string{"rke2"} }, 0},
+		"the manager":           {"manager", func(*Check) {}, 1},
+		"the lab":               {"lab", func(*Check) {}, 1},
+		"another check's input": {"plugin", func(*Check) {}, 0},
+		"a further input":       {"", func(c *Check) { c.Inputs = append([]Input{{Name: "plugin"}}, inputs...) }, 1},
+		"the command":           {"", func(c *Check) { c.Command += " --more" }, 1},
+		"the preparation":       {"", func(c *Check) { c.Prepare = "true" }, 1},
+		"another user's binary": {"", func(c *Check) { c.With = []string{"rke2: 2"} }, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := inEmptyDir(t)
-			p, c := product, check("a", "true")
+			c := check("a", "true")
 			c.With = []string{"rke2: 1"}
-			play(t, p, c)
-			test.change(&p, &c)
-			g.Expect(play(t, p, c)).To(HaveLen(test.runs))
+			play(t, product, c)
+			test.change(&c)
+			g.Expect(play(t, changed(test.input), c)).To(HaveLen(test.runs))
 			g.Expect(outcomes(t)).To(HaveExactElements(Passed))
 		})
 	}
+}
+
+func TestAFailureStaysUntilTheProductOfItsCheckChanges(t *testing.T) {
+	g := inEmptyDir(t)
+	checks := []Check{check("flaky", "! mkdir once"), check("fails", "false")}
+	play(t, product, checks...)
+	outcomesFor := func(digests Digests) []Outcome {
+		r := read(t).For(digests, "", checks).Of(checks)
+		return []Outcome{r.Records[0].Outcome(), r.Records[1].Outcome()}
+	}
+	g.Expect(outcomesFor(changed("plugin"))).To(HaveExactElements(Flaky, Failed))
+	g.Expect(outcomesFor(changed("lab"))).To(HaveExactElements(NotRun, Failed))
+	g.Expect(outcomesFor(changed("manager"))).To(HaveExactElements(NotRun, NotRun))
+
+	play(t, changed("lab"), checks...)
+	g.Expect(outcomes(t)).To(HaveExactElements(Flaky, Failed))
+	play(t, changed("manager"), checks...)
+	g.Expect(outcomes(t)).To(HaveExactElements(Passed, Failed))
+}
+
+func TestAResultWithoutInputsOpensAndCountsForNoCheckout(t *testing.T) {
+	g := inEmptyDir(t)
+	c := Check{Name: "a", Command: "true", Inputs: inputs}
+	text := `{"product": {"manager": "m"}, "checks": [{"name": "a", "command": "true", "seconds": 7, "attempts": [{"passed": true}]}]}`
+	g.Expect(os.WriteFile(stored, []byte(text), 0o600)).To(Succeed())
+	g.Expect(outcomes(t)).To(HaveExactElements(Passed))
+	g.Expect(read(t).For(product, "", []Check{c}).Records).To(HaveExactElements(And(HaveField("Outcome()", NotRun), HaveField("Seconds", 7))))
+}
+
+func TestAPassWithChangedTestsDoesNotCount(t *testing.T) {
+	g := inEmptyDir(t)
+	checks := []Check{check("passes", "true"), check("fails", "false")}
+	run := newRun(t, product, checks)
+	run.Unchanged = func(context.Context, Check) (bool, error) { return false, nil }
+	g.Expect(run.Do(t.Context(), checks)).To(Succeed())
+	g.Expect(outcomes(t)).To(HaveExactElements(NotRun, Failed))
 }
 
 func TestAnInterruptionIsNoAttempt(t *testing.T) {
@@ -134,10 +185,10 @@ func TestAnInterruptionIsNoAttempt(t *testing.T) {
 
 func TestAChangeDuringACheckEndsTheRun(t *testing.T) {
 	g := inEmptyDir(t)
-	checks, changed := []Check{check("a", "true"), check("b", "true")}, errors.New("changed")
+	checks, errChanged := []Check{check("a", "true"), check("b", "true")}, errors.New("changed")
 	run := newRun(t, product, checks)
-	run.Unchanged = func(context.Context) error { return changed }
-	g.Expect(run.Do(t.Context(), checks)).To(MatchError(changed))
+	run.Unchanged = func(context.Context, Check) (bool, error) { return false, errChanged }
+	g.Expect(run.Do(t.Context(), checks)).To(MatchError(errChanged))
 	g.Expect(outcomes(t)).To(HaveExactElements(NotRun, NotRun))
 }
 
@@ -146,19 +197,19 @@ func TestRoomAndTimeLeft(t *testing.T) {
 	checks := []Check{check("a", "true"), check("b", "true"), check("alone", "true"), check("c", "true"), check("long", "true")}
 	checks[2].Size, checks[4].Estimate = Alone, 100*time.Hour
 	run, out := newRun(t, product, checks), &strings.Builder{}
-	run.Room, run.Out, run.Until = 2, out, time.Now().Add(50*time.Hour)
+	run.Room, run.Out, run.Until = Room{Labs: 2, Cores: 2}, out, time.Now().Add(50*time.Hour)
 	g.Expect(run.timeLeft(time.Now())).To(BeZero())
 	g.Expect(run.Do(t.Context(), checks)).To(Succeed())
-	g.Expect(out.String()).To(MatchRegexp(`^\[0/4, 2h\d\dm left\] begins  test/a\n.*begins  test/b\n(.*passed.*\n){2}.*begins  test/alone\n.*passed.*\n.*begins  test/c\n\[4/4, 0h00m left\] passed.*\n$`))
+	g.Expect(out.String()).To(MatchRegexp(`^\[0/4, 3h00m left\] begins  test/a\n.*begins  test/b\n(.*passed.*\n){2}.*begins  test/alone\n.*passed.*\n.*begins  test/c\n\[4/4, 0h00m left\] passed.*\n$`))
 	g.Expect(read(t).Record("test/long").IsPending()).To(BeTrue())
 
 	now := time.Now()
-	run.Result = read(t).For(Product{}, "", checks)
+	run.Result = read(t).For(nil, "", checks)
 	for _, r := range run.Result.Records {
 		r.Seconds = 600
 	}
-	run.queue, run.running = checks[1:3], map[string]started{"a": {checks[0], now.Add(-4 * time.Minute)}}
-	g.Expect(run.timeLeft(now)).To(Equal((6+10)*time.Minute/2 + 10*time.Minute))
+	run.queue, run.running = checks[1:3], map[string]started{"a": {run.Result.job(checks[0], run.Room), now.Add(-4 * time.Minute)}}
+	g.Expect(run.timeLeft(now)).To(Equal(20 * time.Minute))
 }
 
 func TestACauseStaysWithItsAttempt(t *testing.T) {
@@ -167,7 +218,7 @@ func TestACauseStaysWithItsAttempt(t *testing.T) {
 	edits := check("b", `sed -i 's/^ *"passed": false,/& "cause": "A race.",/' `+stored)
 	play(t, product, fails, edits)
 	g.Expect(read(t).Record("test/a").Why()).To(Equal("A race. The cause of another failure is not known."))
-	play(t, Product{Manager: "2"}, fails)
+	play(t, changed("manager"), fails)
 	g.Expect(read(t).Record("test/a").Why()).To(Equal("The cause is not known."))
 }
 

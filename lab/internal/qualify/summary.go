@@ -9,14 +9,14 @@ import (
 )
 
 // Of returns the part of a result that is about some checks. A pass with other files of the user does not count.
-func (r *Result) Of(checks []Check) *Result { return r.part(checks, (*Record).isDone) }
+func (r *Result) Of(checks []Check) *Result { return r.part(checks, (*Record).IsDone) }
 
 // part returns the records of some checks. A check whose pass does not count has not run.
 func (r *Result) part(checks []Check, counts func(*Record, Check) bool) *Result {
-	part := &Result{Product: r.Product, Commit: r.Commit}
+	part := &Result{Product: r.Product, Commit: r.Commit, Inputs: r.Inputs}
 	for _, c := range checks {
 		record := r.Record(c.Name)
-		if record.last().Passed && !counts(record, c) {
+		if record.Outcome() != NotRun && record.last().Passed && !counts(record, c) {
 			record = &Record{Name: c.Name, Lacks: c.Lacks, Skipped: record.Skipped}
 		}
 		part.Records = append(part.Records, record)
@@ -54,6 +54,8 @@ func (r *Record) Why() string {
 		return "Needs " + strings.Join(r.Lacks, ", ") + "."
 	case len(r.Skipped) > 0:
 		return "Passed only in part: " + strings.Join(r.Skipped, "; ") + "."
+	case len(r.Attempts) > 0:
+		return "An input has changed since the last pass."
 	}
 	return "No run has come this far."
 }

@@ -2,6 +2,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,45 +10,69 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/drover-project/drover/lab/internal/qualify"
 )
 
-// The sizes of labs. A large one has four or more servers, besides replacements, or runs RKE2 itself.
+// The sizes of labs. A large one has four or more servers, besides replacements, or runs RKE2 itself on several.
 const (
 	small = 1
 	large = 2
 )
 
-// All returns the checks of a qualification. Checks of one size follow each other, so that few wait for room.
+// idleCores is the least that a check counts as. Even one that mostly waits has busy moments.
+const idleCores = 0.25
+
+// All returns the checks of a qualification. Those that can share the computer come first, and long ones early.
 func All(ctx context.Context, b Brought) ([]qualify.Check, error) {
+	explorations, exploreErr := exploreChecks(ctx)
 	upgrades, upgradeErr := upgradeChecks(b)
 	fuzzing, fuzzErr := fuzzChecks(ctx)
-	checks := slices.Concat(scenarioChecks(b), soakChecks(b), releaseChecks(b), fuzzing, upgrades, suiteChecks(b))
-	slices.SortStableFunc(checks, func(a, b qualify.Check) int { return a.Size - b.Size })
-	return checks, errors.Join(upgradeErr, fuzzErr)
+	checks := slices.Concat(suiteChecks(b), explorations, labSuites(), scenarioChecks(b), soakChecks(b), releaseChecks(b), fuzzing, upgrades)
+	slices.SortStableFunc(checks, func(a, b qualify.Check) int { return cmp.Compare(max(a.Size, small), max(b.Size, small)) })
+	return checks, errors.Join(exploreErr, upgradeErr, fuzzErr)
+}
+
+// inLab returns a check that starts a small lab, and has further inputs.
+func inLab(name, command string, minutes time.Duration, more ...qualify.Input) qualify.Check {
+	return qualify.Check{
+		Name: name, Command: command, Inputs: ofLab(more...), Confined: true,
+		Size: small, MinCores: idleCores, MaxCores: 1, Estimate: minutes * time.Minute,
+	}
+}
+
+// asLarge gives a lab two processors, however little it has used. So it runs alone on a small computer.
+func asLarge(c qualify.Check) qualify.Check {
+	c.Size, c.MinCores, c.MaxCores = large, large, large
+	return c
+}
+
+func labSuites() []qualify.Check {
+	return []qualify.Check{
+		needsPrograms(inLab("suite/conformance", "bin/conformance", 30, specs), map[string]string{"curl": "curl", "nsenter": "util-linux"}),
+		inLab("suite/samples", "bin/lab compat --samples lab/samples", 3, samples),
+	}
 }
 
 func suiteChecks(b Brought) []qualify.Check {
 	host := needsPrograms(target("host", "envtest host-test", 20), map[string]string{"debootstrap": "debootstrap", "systemd-nspawn": "systemd-container"})
-	conformance := qualify.Check{Name: "suite/conformance", Command: "bin/conformance", Size: small, Estimate: 30 * time.Minute}
+	lint := target("lint", "lint", 15)
+	lint.Inputs = ofSuite()
 	return []qualify.Check{
-		needsPrograms(conformance, map[string]string{"curl": "curl", "nsenter": "util-linux"}),
-		{Name: "suite/samples", Command: "bin/lab compat --samples lab/samples", Size: small, Estimate: 3 * time.Minute},
-		b.uses(target("unit", "unit", 25), helm4, k0smotron),
-		needsPrograms(target("lint", "lint", 15), map[string]string{"shellcheck": "shellcheck"}),
-		target("lab-commands", "lab-commands-test", 3),
+		alone(b.uses(target("unit", "unit", 25), helm4, k0smotron)),
+		alone(b.uses(target("race", "race", 30), helm4, k0smotron)),
+		needsPrograms(lint, map[string]string{"shellcheck": "shellcheck"}),
+		needsPrograms(target("docs", "docs", 1), map[string]string{"npm": "npm"}),
+		alone(target("lab-commands", "lab-commands-test", 3)),
 		needsPrograms(target("ui", "ui-test", 3), map[string]string{"chromium": "chromium", "npm": "npm"}),
-		b.uses(needsRoot(host), k0smotron),
-		b.uses(target("release", "release-test", 15), helm4),
+		alone(b.uses(needsRoot(host), k0smotron)),
+		alone(b.uses(target("release", "release-test", 15), helm4)),
 		target("go-install", "go-install-test", 5),
 		b.uses(target("templates", "template-test", 2), k0smotron),
 		needsPrograms(target("recipes", "recipes-test", 15), map[string]string{"ip": "iproute2"}),
 		b.needs(target("helm-3", "chart-test", 5), helm3),
 		b.needs(target("helm-4", "chart-test", 5), helm4),
-		target("explore", "explore EXPLORED=", 45),
 	}
 }
 
@@ -55,21 +80,16 @@ func suiteChecks(b Brought) []qualify.Check {
 const listSkipped = ` DROVER_TEST_SKIPPED="$SKIPPED"`
 
 func target(name, arguments string, minutes time.Duration) qualify.Check {
-	return qualify.Check{Name: "suite/" + name, Command: "make " + arguments + listSkipped, Size: qualify.Alone, Estimate: minutes * time.Minute}
+	return qualify.Check{
+		Name: "suite/" + name, Command: "make " + arguments + listSkipped, Inputs: ofSuite(documentation), Builds: true,
+		MinCores: idleCores, MaxCores: qualify.AllCores, Estimate: minutes * time.Minute,
+	}
 }
 
-func fuzzChecks(ctx context.Context) ([]qualify.Check, error) {
-	names, err := exec.CommandContext(ctx, "scripts/fuzz.sh", "--list").Output()
-	if err != nil {
-		return nil, fmt.Errorf("failed to list the fuzz tests: %w", err)
-	}
-	var checks []qualify.Check
-	for name := range strings.FieldsSeq(string(names)) {
-		checks = append(checks, qualify.Check{
-			Name: "fuzz/" + name, Command: "GOMAXPROCS=1 make fuzz FUZZTIME=10m FUZZ=" + name + listSkipped, Size: small, Estimate: 11 * time.Minute,
-		})
-	}
-	return checks, nil
+// alone is for a check that starts many servers or machines, or builds files that labs read.
+func alone(c qualify.Check) qualify.Check {
+	c.Size = qualify.Alone
+	return c
 }
 
 // needsPrograms notes each missing program. The map has the Debian package of each.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/drover-project/drover/lab/internal/qualify"
 	"github.com/drover-project/drover/lab/internal/scenario"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/rotation"
 	"github.com/drover-project/drover/lab/internal/scenario/soak"
 )
 
@@ -25,7 +26,7 @@ func all(t *testing.T) []qualify.Check {
 
 func words(checks []qualify.Check) (all []string) {
 	for _, c := range checks {
-		all = append(all, strings.Fields(c.Command)...)
+		all = append(all, strings.Fields(c.Prepare+" "+c.Command)...)
 	}
 	return all
 }
@@ -34,9 +35,12 @@ func TestNothingIsForgotten(t *testing.T) {
 	g := NewWithT(t)
 	checks := all(t)
 	g.Expect(qualify.Select(checks, []string{"*/*"})).To(HaveLen(len(checks)), "names are unique")
-	expected := []string{"EARLIER=08b6d64", "EARLIER=f8f0bc6", "EARLIER=dd61ac46", "EARLIER=7bd024d4", "FUZZ=Ignition", "bin/conformance", "explore"}
+	expected := []string{"EARLIER=08b6d64", "EARLIER=f8f0bc6", "EARLIER=dd61ac46", "EARLIER=7bd024d4", "FUZZ=Ignition", "bin/conformance"}
+	expected = append(expected, explored, "./test/sim/waves", "docs", "race", "race-manager")
 	for _, s := range slices.Concat(scenario.All(), scenario.OnReleases()) {
-		expected = append(expected, s.Name)
+		if s.Name != rotation.Three.Name {
+			expected = append(expected, s.Name)
+		}
 	}
 	for _, file := range []string{"Makefile", "scripts/release.mk"} {
 		text, err := os.ReadFile(file)
@@ -52,7 +56,7 @@ func TestNothingIsForgotten(t *testing.T) {
 func TestNoCheckBeginsWithoutItsFiles(t *testing.T) {
 	g := NewWithT(t)
 	for _, c := range all(t) {
-		if strings.Contains(strings.TrimSuffix(c.Command, listSkipped), "$") {
+		if strings.Contains(strings.TrimSuffix(c.Command, listSkipped), `"$`) {
 			g.Expect(c.Lacks).To(ContainElement(HavePrefix("BROUGHT/")), c.Name)
 		}
 	}

@@ -3,6 +3,7 @@ package catalog
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +12,8 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/adoption"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/metal3"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/rollout"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/rotation"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/scripted"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/lab/internal/scenario/harness/vip"
@@ -19,21 +22,45 @@ import (
 // releasedFile has a line "# REVISION" for each released build.
 const releasedFile = "test/surface/released.txt"
 
+// playedOtherwise are the scenarios that are no check of their own, because another check does all that they do.
+var playedOtherwise = []string{
+	scripted.ManagerUpgraded.Name, // see upgradeChecks
+	rotation.Three.Name,           // the first step of rotation.Certificates
+	metal3.Upgrade.Name,           // with the real kube-vip, whose part the lab would play
+}
+
 func scenarioChecks(b Brought) []qualify.Check {
 	var checks []qualify.Check
 	for _, s := range scenario.All() {
-		if s.Name != scripted.ManagerUpgraded.Name { // see upgradeChecks
+		if !slices.Contains(playedOtherwise, s.Name) {
 			checks = append(checks, play(b, "scenario/"+s.Name, s))
 		}
 	}
-	// Without the binary, the lab plays the part of the template's kube-vip.
-	return append(checks, withKubeVIP(b, play(b, "scenario/"+metal3.Upgrade.Name+"-kube-vip", metal3.Upgrade)))
+	race := alone(play(b, "scenario/race", rollout.Scale313))
+	race.Prepare, race.Command, race.Estimate = "make race-manager", race.Command+" --provider race", 10*time.Minute
+	return append(checks, withKubeVIP(b, play(b, "scenario/"+metal3.Upgrade.Name+"-kube-vip", metal3.Upgrade)), race)
+}
+
+// inputsOf returns what a scenario needs besides the lab.
+func inputsOf(s harness.Scenario) []qualify.Input {
+	var inputs []qualify.Input
+	switch {
+	case s.Plugin:
+		inputs = append(inputs, plugin)
+	case !s.WithoutModel:
+		inputs = append(inputs, replay)
+	}
+	for _, page := range s.Pages {
+		inputs = append(inputs, file(page))
+	}
+	return inputs
 }
 
 func play(b Brought, name string, s harness.Scenario) qualify.Check {
-	c := qualify.Check{Name: name, Command: "bin/lab scenario run " + s.Name, Size: small, Estimate: 8 * time.Minute}
+	c := inLab(name, "bin/lab scenario run "+s.Name, 8, inputsOf(s)...)
 	if s.Large {
-		c.Size, c.Estimate = large, 20*time.Minute
+		c = asLarge(c)
+		c.Estimate = 20 * time.Minute
 	}
 	if s.Helm {
 		c = b.needs(c, helm4)
@@ -61,7 +88,10 @@ func releaseChecks(b Brought) []qualify.Check {
 	var checks []qualify.Check
 	for _, s := range scenario.OnReleases() {
 		c := b.needs(play(b, "rke2/"+s.Name, s), rke2)
-		c.Command, c.Size, c.Estimate = c.Command+` --rke2 "$RKE2"`, large, 10*time.Minute
+		c.Command, c.Estimate = c.Command+` --rke2 "$RKE2"`, 10*time.Minute
+		if !s.OneServer {
+			c = asLarge(c)
+		}
 		if lacksRights {
 			c.Lacks = append(c.Lacks, "root and writable control groups")
 		}
@@ -83,8 +113,8 @@ func upgradeChecks(b Brought) ([]qualify.Check, error) {
 		if revision, found := strings.CutPrefix(strings.TrimSpace(line), "# "); found {
 			c := play(b, "upgrade/"+revision, scripted.ManagerUpgraded)
 			// All earlier builds share one link in bin/providers.
-			c.Command, c.Size = "make earlier-drover EARLIER="+revision+" && "+c.Command, qualify.Alone
-			checks = append(checks, c)
+			c.Prepare = "make earlier-drover EARLIER=" + revision
+			checks = append(checks, alone(c))
 		}
 	}
 	return checks, err

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
-	"time"
 
 	"github.com/drover-project/drover/lab/internal/qualify"
 )
@@ -38,9 +37,7 @@ func soakChecks(b Brought) []qualify.Check {
 }
 
 func soakCheck(b Brought, seed uint64, options string) qualify.Check {
-	c := qualify.Check{
-		Name: fmt.Sprint("soak/", seed), Command: fmt.Sprintf("bin/lab soak --seed %d %s", seed, options), Size: small, Estimate: 15 * time.Minute,
-	}
+	c := inLab(fmt.Sprint("soak/", seed), fmt.Sprintf("bin/lab soak --seed %d %s", seed, options), 15)
 	if strings.Contains(options, kubeVIPOption) {
 		return withKubeVIP(b, c)
 	}
