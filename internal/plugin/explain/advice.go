@@ -52,7 +52,9 @@ func (e Explanation) adviseByVerdict(s model.Observation, d model.Decision, j ju
 	case v.Cause == model.CauseWorker:
 		var options []string
 		for _, w := range j.workerWaits {
-			options = append(options, w.Machine+": "+w.Blockers[0].Unblock)
+			for _, b := range w.Blockers {
+				options = append(options, w.Machine+": "+b.Unblock)
+			}
 		}
 		return advice{next: "Drover does not wait for the worker", options: options}
 	case isHidden && v.Cause == model.CausePrerequisite && len(j.waits) == 0:

@@ -81,3 +81,15 @@ func TestAViewerAwaitsTheReportOnANewSpec(t *testing.T) {
 	g.Expect(e.State).To(Equal(explain.InProgress))
 	g.Expect(e.Text()).To(And(ContainSubstring("Waits for   the next report of the manager\n"), Not(MatchRegexp(outage.String()))))
 }
+
+// The stored verdict then stands in for a wait, and has no blocker.
+func TestVerdictAboutAWorkerWithoutItsWait(t *testing.T) {
+	p := reporttest.Healthy(time.Date(2026, 9, 1, 12, 0, 0, 0, time.UTC), "shop", "berlin", "cp-a", "cp-b", "cp-c")
+	p.Outdate(1)
+	p.Report()
+	p.Object.Status.Waits = nil
+	p.Object.Status.Verdict.State = controlplanev1.VerdictNeedsOperator
+	p.Object.Status.Verdict.Cause = "Worker"
+	p.Object.Status.Verdict.Message = "worker Machine worker-a is unreachable"
+	NewWithT(t).Expect(withoutSecrets(p).Text()).To(ContainSubstring("worker Machine worker-a is unreachable"))
+}
