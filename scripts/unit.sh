@@ -4,12 +4,14 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-api=() product=() lab=()
+api=() product=() suites=() lab=()
 while read -r directory; do
 	case $directory in
 	'' | lab/scenarios | lab/conformance | lab/conformance/*) ;;
 	api/*) api+=("./${directory#api/}") ;;
 	lab/*) lab+=("./${directory#lab/}") ;;
+	test/sim/* | test/support/*) product+=("./$directory") ;;
+	test/*) suites+=("./$directory") ;;
 	*) product+=("./$directory") ;;
 	esac
 done < <(sort -u)
@@ -27,4 +29,7 @@ test_module() {
 test_module api "${api[@]}"
 test_module . "${product[@]}"
 test_module lab "${lab[@]}"
+# These build and start other programs, and Go's cache of results does not know what those read.
+flags+=(-count=1)
+test_module . "${suites[@]}"
 exit "$result"

@@ -8,7 +8,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
+// built is the directory for the manager of all tests.
+var built string
+
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	os.Exit(m.Run())
+	var err error
+	if built, err = os.MkdirTemp("", "drover-scale-"); err != nil {
+		panic(err)
+	}
+	code := m.Run()
+	_ = os.RemoveAll(built)
+	os.Exit(code)
 }

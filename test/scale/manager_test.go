@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -23,16 +24,24 @@ import (
 // manager is a running control-plane manager.
 type manager struct{ metrics string }
 
-// startManager starts the program in the environment variable DROVER. Without the
+// managerProgram returns the program in the environment variable DROVER. Without the
 // variable, the program is built from the current source.
+var managerProgram = sync.OnceValues(func() (string, error) {
+	if program := os.Getenv("DROVER"); program != "" {
+		return program, nil
+	}
+	program := filepath.Join(built, "drover")
+	if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", program, "../../cmd/drover").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("failed to build the manager: %w\n%s", err, out)
+	}
+	return program, nil
+})
+
 func startManager(t *testing.T, m *managementCluster, flags ...string) *manager {
 	t.Helper()
-	program := os.Getenv("DROVER")
-	if program == "" {
-		program = filepath.Join(t.TempDir(), "drover")
-		if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../../cmd/drover").CombinedOutput(); err != nil {
-			t.Fatalf("build the manager: %v\n%s", err, out)
-		}
+	program, err := managerProgram()
+	if err != nil {
+		t.Fatal(err)
 	}
 	diagnostics := loopback.Address()
 	kubeconfig := apiserver.Kubeconfig(t, m.Config, &clientcmdapi.AuthInfo{ClientCertificateData: m.Config.CertData, ClientKeyData: m.Config.KeyData})
