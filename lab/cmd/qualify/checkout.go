@@ -26,7 +26,7 @@ const (
 // narrowing are variables with which make would test less, or something else, than the name of a check says.
 var narrowing = []string{
 	"MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "CAPI_VERSION", "HOST_TESTS", "VERSION", "IMAGE", "RELEASE_FLAGS",
-	"PROVIDER_CRDS", "K0SMOTRON", "K0SMOTRON_RELEASE", "DROVER_TEST_NEEDS_PROGRAMS",
+	"PROVIDER_CRDS", "K0SMOTRON", "K0SMOTRON_RELEASE", "DROVER_TEST_NEEDS_PROGRAMS", "LEFT_OUT",
 }
 
 // enterCheckout sets the directory and the variables that all commands inherit.
