@@ -106,7 +106,7 @@ func TestReplayKeepsWhatItCanRead(t *testing.T) {
 	text := earlierTrace(t, "v2-first-server")
 	out, err := replayText(t, strings.Repeat(`{"v":5}`+"\n", 12)+text)
 	if code(err) != exitFailure || !strings.Contains(err.Error(), "12 lines skipped, first line 1: the record is of version 5") ||
-		strings.Count(out, "skipped line") != mostSkipped || !strings.HasSuffix(out, "5 records match the model\n") {
+		strings.Count(out, "skipped line") != 10 || !strings.HasSuffix(out, "5 records match the model\n") {
 		t.Errorf("%v\n%s", err, out)
 	}
 	outcome := strings.SplitAfter(text, "\n")[1]
