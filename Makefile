@@ -85,7 +85,8 @@ $(BIN)/k3s/go.mod: scripts/k3s.sh lab/go.mod $(wildcard lab/k3s/*/*.go lab/k3s/*
 generate-pages lab providers repository qualify conformance-program $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
 
 # The heavy parts are built once; they change only with their versions.
-$(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.go lab/internal/rke2/*.go lab/internal/ownrelease/*.go)
+$(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod \
+	$(wildcard $(patsubst %,lab/%/*.go,cmd/kube $(addprefix internal/,rke2 ownrelease kubeprogram machine/kubelet machine/paths)))
 	@$(PROGRESS) "building bin/kube: etcd, Kubernetes $(KUBE_VERSION), k3s" \
 		go -C lab build -ldflags '$(KUBE_LDFLAGS)' -o $@ ./cmd/kube
 
