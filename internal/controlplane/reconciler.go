@@ -52,8 +52,8 @@ type Observer interface {
 // the action no longer holds.
 type Actor interface {
 	Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error
-	// Follow updates the records of changes in place, also in the scope.
-	Follow(ctx context.Context, s *scope.Scope) error
+	// Continue goes on with the restarts that actions have begun, and updates their records, also in the scope.
+	Continue(ctx context.Context, s *scope.Scope) error
 }
 
 // Keeper runs the upkeep.

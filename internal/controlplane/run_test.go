@@ -25,7 +25,7 @@ func (s *sequence) Observe(context.Context, *scope.Scope) (model.Observation, er
 	return s.snapshots[min(s.observed, len(s.snapshots))-1], nil
 }
 
-func (*sequence) Follow(context.Context, *scope.Scope) error { return nil }
+func (*sequence) Continue(context.Context, *scope.Scope) error { return nil }
 
 func (s *sequence) Do(_ context.Context, _ *scope.Scope, _ model.Observation, action model.Action) error {
 	s.done = append(s.done, action)

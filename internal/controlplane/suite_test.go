@@ -139,8 +139,10 @@ func (w *workloads) CheckEtcd(ctx context.Context, s *scope.Scope, members []mod
 	return err
 }
 
-// Follow implements Actor.
-func (w *workloads) Follow(ctx context.Context, s *scope.Scope) error { return w.actor.Follow(ctx, s) }
+// Continue implements Actor.
+func (w *workloads) Continue(ctx context.Context, s *scope.Scope) error {
+	return w.actor.Continue(ctx, s)
+}
 
 // Do implements Actor.
 func (w *workloads) Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error {

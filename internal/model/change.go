@@ -64,15 +64,12 @@ type Change struct {
 	Version string `json:"version,omitzero"`
 	// Desired is true while the change leads to the current spec.
 	Desired bool `json:"desired,omitzero"`
-	// OnlyRenews is true if the change renews the certificates, and leaves the configuration as it is.
-	OnlyRenews bool `json:"onlyRenews,omitzero"`
-	// Reboots is true if the host reboots, and Restores if the host restores a snapshot. Such a change is Desired while its
-	// request lasts.
-	Reboots  bool `json:"reboots,omitzero"`
-	Restores bool `json:"restores,omitzero"`
+	// Purpose is what the change was prepared for. A purpose with a request of its own is Desired while the request lasts.
+	// A rotation or a renewal that no longer fits the server counts as ForChange.
+	Purpose RestartPurpose `json:"prepares,omitzero"`
 	// RestoresOnFailure is true if the host goes back to its snapshot after a failure that it can't revert.
 	RestoresOnFailure bool `json:"restoresOnFailure,omitzero"`
-	// NeedsDrain is true if the minor version changes, or the host reboots.
+	// NeedsDrain is true if the minor version changes, or the Purpose always drains.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
 	// Retries is how often the host has already failed to prepare this change of the release.
 	Retries int `json:"retries,omitzero"`
@@ -102,21 +99,17 @@ func (m Machine) Restarting() bool {
 	return m.Change != nil && m.Change.Step != StepPrepare && m.Change.Step != StepEnded
 }
 
-// MayBeDownForRestart reports whether Drover's own restart explains a server that does not work. A host that does not return
-// from a reboot stays explained, so that only an operator replaces it: the next host might not return either.
+// MayBeDownForRestart reports whether Drover's own restart explains a server that does not work. An overdue host stays
+// explained if only an operator may replace it.
 func (m Machine) MayBeDownForRestart() bool {
-	return m.Change != nil && m.Change.Step == StepSwitch && (!m.Change.Overdue || m.Change.Reboots)
+	return m.Change != nil && m.Change.Step == StepSwitch && (!m.Change.Overdue || !m.Change.Purpose.Traits().MayBeRemediated)
 }
 
-// PrepareChange makes a host download and check a change in place. The change to the current spec begins with
+// PrepareChange makes a host download and check a change in place. The change begins with
 // StepPrepare. An earlier change in StepPrepare or StepEnded is forgotten.
 type PrepareChange struct {
-	Machine string `json:"machine"`
-	// OnlyRenews prepares the renewal of the certificates instead, without the change of the spec.
-	OnlyRenews bool `json:"onlyRenews,omitzero"`
-	// Reboots prepares a reboot instead, and Restores the current restore.
-	Reboots  bool `json:"reboots,omitzero"`
-	Restores bool `json:"restores,omitzero"`
+	Machine string         `json:"machine"`
+	Purpose RestartPurpose `json:"prepares,omitzero"`
 }
 
 // AnnounceRestart makes Cluster API show the Machine as updating, so that no MachineHealthCheck marks the Machine. The
@@ -134,9 +127,8 @@ type DrainNode struct {
 // task.
 type RestartServer struct {
 	Machine string `json:"machine"`
-	// Reboots and Restores repeat what was prepared, for messages only.
-	Reboots  bool `json:"reboots,omitzero"`
-	Restores bool `json:"restores,omitzero"`
+	// Purpose repeats what was prepared, for messages only.
+	Purpose RestartPurpose `json:"begins,omitzero"`
 }
 
 // AllowRemediation lets MachineHealthChecks mark a restarting Machine again.
@@ -166,16 +158,7 @@ type EndChange struct {
 
 // Describe implements Action.
 func (a PrepareChange) Describe() string {
-	switch {
-	case a.OnlyRenews:
-		return "prepare the renewal of the certificates on the host of Machine " + a.Machine
-	case a.Reboots:
-		return "prepare the reboot on the host of Machine " + a.Machine
-	case a.Restores:
-		return "prepare the restore on the host of Machine " + a.Machine
-	default:
-		return "prepare the change on the host of Machine " + a.Machine
-	}
+	return "prepare " + a.Purpose.Traits().Subject + " on the host of Machine " + a.Machine
 }
 
 // Describe implements Action.
@@ -185,16 +168,7 @@ func (a AnnounceRestart) Describe() string { return "mark Machine " + a.Machine 
 func (a DrainNode) Describe() string { return "drain the Node of Machine " + a.Machine }
 
 // Describe implements Action.
-func (a RestartServer) Describe() string {
-	switch {
-	case a.Reboots:
-		return "reboot the host of Machine " + a.Machine
-	case a.Restores:
-		return "restore the snapshot on the host of Machine " + a.Machine
-	default:
-		return "apply the change and restart RKE2 on Machine " + a.Machine
-	}
-}
+func (a RestartServer) Describe() string { return a.Purpose.Traits().Step + " Machine " + a.Machine }
 
 // Describe implements Action.
 func (a AllowRemediation) Describe() string {

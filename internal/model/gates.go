@@ -77,7 +77,7 @@ func (s *Observation) HasOutdated() bool {
 }
 
 // NeedsRollout reports whether a Machine differs from the spec, or a host has to reboot.
-func (s *Observation) NeedsRollout() bool { return s.HasOutdated() || s.HasRebootDue() }
+func (s *Observation) NeedsRollout() bool { return s.HasOutdated() || s.HasRestartAfterChanges() }
 
 // SpreadsChange reports whether an outdated server would get a new change, or the next step is a reboot. Only such a rollout waits for health checks,
 // a rollout slot and earlier waves.
@@ -88,7 +88,7 @@ func (s *Observation) SpreadsChange() bool {
 		}
 	}
 	// A reboot comes after a repair or a revert, and must not make them wait.
-	return !s.HasOutdated() && s.HasRebootDue()
+	return !s.HasOutdated() && s.HasRestartAfterChanges()
 }
 
 func (m *Machine) getsNewChange() bool {

@@ -69,12 +69,9 @@ type Machine struct {
 	Renewal string `json:"renewal,omitzero"`
 	// Change is the Machine's change in place, nil for none.
 	Change *Change `json:"change,omitzero"`
-	// RestartDue is true while the server has to restart for the current round of a rotation. The
-	// Change of such a Machine is Desired if it is that restart.
-	RestartDue bool `json:"restartDue,omitzero"`
-	// RebootDue is true while spec.rollout.rebootAfter asks for a reboot of the host. That does not make the Machine
-	// outdated, so no rule replaces a server for a reboot.
-	RebootDue bool `json:"rebootDue,omitzero"`
+	// Due lists the restarts that have a request of their own, in the order of the purposes. They do not make the Machine
+	// outdated, so no rule replaces a server for them. A change and a renewal are in Outdated instead.
+	Due []RestartPurpose `json:"due,omitzero"`
 	// Superseded is true for an outdated Machine that was created for a change which
 	// the spec no longer asks for, while servers from before that change exist.
 	Superseded bool `json:"superseded,omitzero"`
@@ -280,7 +277,7 @@ func (s *Observation) MemberOf(machine string) (Member, bool) {
 // MatchesSpec reports whether the desired servers exist, and no others, and no host has to reboot.
 func (s *Observation) MatchesSpec() bool {
 	differs := func(m Machine) bool { return m.Deleting || !m.UpToDate() }
-	if s.HasRebootDue() {
+	if s.HasRestartAfterChanges() {
 		return false
 	}
 	return !s.ControlPlane.Deleting && len(s.Machines) == s.ControlPlane.Replicas && !slices.ContainsFunc(s.Machines, differs)

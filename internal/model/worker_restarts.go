@@ -1,5 +1,7 @@
 package model
 
+import "slices"
+
 // WorkerRestarts describes the workers that restart without a change of their spec.
 type WorkerRestarts struct {
 	// Reboots are due for spec.rollout.rebootAfter, and Renewals for certificatesExpiryDays.
@@ -30,27 +32,22 @@ type WorkerWait struct {
 // IsBusy reports whether the restart of a worker has begun.
 func (w WorkerRestarts) IsBusy() bool { return w.Current.Machine != "" }
 
-// HasRebootDue reports whether the host of a server or of a worker has to reboot.
-func (s *Observation) HasRebootDue() bool {
-	for i := range s.Machines {
-		if s.Machines[i].RebootDue {
-			return true
-		}
-	}
-	return s.WorkerRestarts.Reboots.Left > 0
+// AfterChanges returns the queue that a rollout works off after its servers.
+func (w *WorkerRestarts) AfterChanges() *WorkerQueue { return &w.Reboots }
+
+// HasRestartAfterChanges reports whether a server or a worker is due for a restart that ComesAfterChanges.
+func (s *Observation) HasRestartAfterChanges() bool {
+	return s.WorkerRestarts.AfterChanges().Left > 0 || slices.ContainsFunc(s.Machines, Machine.IsDueAfterChanges)
 }
 
 // PrepareWorker begins the reboot of a worker, or its restart for new certificates. The rules of package plan/worker
 // choose the further steps.
 type PrepareWorker struct {
-	Machine string `json:"machine"`
-	Reboots bool   `json:"reboots,omitzero"`
+	Machine string         `json:"machine"`
+	Purpose RestartPurpose `json:"begins,omitzero"`
 }
 
 // Describe implements Action.
 func (a PrepareWorker) Describe() string {
-	if a.Reboots {
-		return "begin the reboot of the worker " + a.Machine
-	}
-	return "begin the renewal of the certificates of the worker " + a.Machine
+	return "begin " + a.Purpose.Traits().Subject + " of the worker " + a.Machine
 }

@@ -33,13 +33,13 @@ var cancelChangeBeforeRestart = Rule{
 
 func (v *view) isCanceled(m *model.Machine) bool {
 	c := m.Change
-	followsSpec := v.restartOf(m).cause == forRollout && !c.Reboots
+	followsSpec := traitsOf(m).FollowsSpec
 	leaves := m.Deleting && !v.restartsWhileDeleted(m)
 	modeForbids := followsSpec && v.ControlPlane.InPlace == model.InPlaceNever
 	switch {
 	case c.Step == model.StepSwitch && c.State != model.ChangeCanceled:
 		return false
-	case leaves, !c.Desired, modeForbids, c.Reboots && !slices.Contains(v.toReboot(), m):
+	case leaves, !c.Desired, modeForbids, c.Purpose.ComesAfterChanges() && !slices.Contains(v.dueAfterChanges(), m):
 		return true
 	case c.Step == model.StepEnded:
 		return false
@@ -48,17 +48,17 @@ func (v *view) isCanceled(m *model.Machine) bool {
 	case c.State == model.ChangeCanceled && c.For >= CanceledRetry, c.Step != model.StepSwitch && v.missesWindow(m):
 		return true
 	default:
-		return m != v.restarting || !slices.Contains(v.toChange(), m) || v.restartGivesWay(v.restartOf(m))
+		return m != v.restarting || !slices.Contains(v.toChange(), m) || v.restartGivesWay(m)
 	}
 }
 
 // restartGivesWay reports whether something else comes before a restart. A short problem,
 // such as an election, only delays the restart.
-func (v *view) restartGivesWay(r restart) bool {
+func (v *view) restartGivesWay(restarts *model.Machine) bool {
 	if !v.allowed.asks(ordinary) {
 		return false
 	}
-	held := r.followsSchedule && len(v.rolloutHeld()) > 0
+	held := traitsOf(restarts).FollowsSchedule && len(v.rolloutHeld()) > 0
 	if v.serversComeOrGo() || held || v.reverted() != nil {
 		return true
 	}

@@ -33,8 +33,8 @@ func (v *view) mustKeepVersion(m *model.Machine) bool {
 
 func (v *view) noneIsUpgraded() bool {
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		switches := m.Change != nil && m.Change.Step == model.StepSwitch && !m.Change.OnlyRenews
-		return !m.Irreversible || (switches && !reboots(m))
+		switches := m.Change != nil && m.Change.Step == model.StepSwitch && m.Change.Purpose != model.ForRenewal
+		return !m.Irreversible || (switches && !m.Change.Purpose.ComesAfterChanges())
 	})
 }
 
@@ -59,7 +59,7 @@ func (v *view) deferringChange(action model.Action) model.Action {
 		}
 	case model.PrepareChange:
 		if v.onlyRenews {
-			a.OnlyRenews = true
+			a.Purpose = model.ForRenewal
 			return a
 		}
 	}
@@ -101,7 +101,7 @@ func renewsFirst(s *model.Observation) bool {
 	due := false
 	for i := range s.Machines {
 		m := &s.Machines[i]
-		if m.Superseded || (m.Restarting() && !m.Change.OnlyRenews) {
+		if m.Superseded || (m.Restarting() && m.Change.Purpose != model.ForRenewal) {
 			return false
 		}
 		due = due || m.Renewal != ""
@@ -114,18 +114,18 @@ func renewsFirst(s *model.Observation) bool {
 func withoutPendingChange(s model.Observation) model.Observation {
 	s.ControlPlane.Slot = model.SlotNotNeeded
 	s.ControlPlane.HealthPolicy.Waived = true
-	s.WorkerRestarts.Reboots = model.WorkerQueue{}
+	*s.WorkerRestarts.AfterChanges() = model.WorkerQueue{}
 	s.Machines = slices.Clone(s.Machines)
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		m.Outdated = nil
 		m.ReplacementReasons = nil
 		m.Irreversible = false
-		m.RebootDue = false
+		m.Due = slices.DeleteFunc(slices.Clone(m.Due), model.RestartPurpose.ComesAfterChanges)
 		if m.Renewal != "" {
 			m.Outdated = []string{m.Renewal}
 		}
-		if m.Change == nil || !m.Change.OnlyRenews {
+		if m.Change == nil || m.Change.Purpose != model.ForRenewal {
 			m.Change = nil
 			continue
 		}

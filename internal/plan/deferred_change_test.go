@@ -89,7 +89,7 @@ func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
 			s.FailingFor, s.ControlPlane.HealthPolicy.Timeout = d, 5*time.Minute
 		}
 	}
-	onlyRenews := machine(2, func(m *model.Machine) { m.Change.OnlyRenews, m.Change.Desired = true, false })
+	onlyRenews := machine(2, func(m *model.Machine) { m.Change.Purpose, m.Change.Desired = model.ForRenewal, false })
 	upToDateButFor := func(i int) change { return machine(i, func(m *model.Machine) { m.Outdated = nil }) }
 	run(t, []tcase{
 		{name: "replacement", given: healthy(1, outdated(1), expiring(1), queued), action: model.CreateMachine{Purpose: model.Surge, Like: "cp-1"}},
@@ -98,11 +98,11 @@ func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
 			name: "the expiring server leaves", given: healthy(4, replicas(3), outdated(1, 2, 3, 4), expiring(2), queued),
 			action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: certificates expire"},
 		},
-		{name: "instead of the prepared change", given: inPlace(3, expiring(2), queued), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
-		{name: "despite a replacement reason", given: inPlace(1, noRecord(1), withReplacementReason(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", OnlyRenews: true}},
+		{name: "instead of the prepared change", given: inPlace(3, expiring(2), queued), action: model.PrepareChange{Machine: "cp-2", Purpose: model.ForRenewal}},
+		{name: "despite a replacement reason", given: inPlace(1, noRecord(1), withReplacementReason(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", Purpose: model.ForRenewal}},
 		{name: "the restart", given: inPlace(3, expiring(2), onlyRenews, queued), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "despite a failing check", given: inPlace(3, expiring(2), onlyRenews, queued, checkFails), action: model.AnnounceRestart{Machine: "cp-2"}},
-		{name: "a check keeps failing", given: inPlace(3, expiring(2), taken, failsFor(5*time.Minute)), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
+		{name: "a check keeps failing", given: inPlace(3, expiring(2), taken, failsFor(5*time.Minute)), action: model.PrepareChange{Machine: "cp-2", Purpose: model.ForRenewal}},
 		{name: "a check may recover", given: inPlace(3, expiring(2), taken, failsFor(4*time.Minute)), rule: plan.WaitForHealthChecks},
 		{name: "in the window", given: inPlace(3, expiring(2), onlyRenews, queued, windowClosed), rule: plan.WaitForMaintenanceWindow},
 		{

@@ -24,7 +24,7 @@ var drainBeforeRestart = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		switch m := v.announced(); {
-		case m == nil, !v.restartOf(m).needsDrain:
+		case m == nil, !m.Change.NeedsDrain:
 			return pass()
 		case m.Change.Step != model.StepDrain:
 			return do(model.DrainNode{Machine: m.Name})

@@ -40,7 +40,7 @@ func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 		_, listed := v.MemberOf(m.Name)
 		healthy := v.IsHealthy(m) && (listed || !v.ControlPlane.HasMembers())
 		stillNeeded := c.Desired && !m.Deleting
-		if stillNeeded && c.State == model.ChangeFailed && v.restartOf(m).cause == forRotation {
+		if stillNeeded && c.State == model.ChangeFailed && m.IsDue(model.ForRotation) {
 			// Health does not prove that the server has the new key, so the restart is repeated.
 			return model.Reverted, healthy
 		}

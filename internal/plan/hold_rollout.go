@@ -18,7 +18,7 @@ var holdRollout = Rule{
 	Next:    "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
 	Options: []Option{endHold, correctSpec, awaitTopology},
 	decide: func(v *view) (model.Decision, bool) {
-		if !v.hasRolloutWork() || v.workerReboots() {
+		if !v.hasRolloutWork() || v.workerHasBegun() {
 			return pass()
 		}
 		if held := v.rolloutHeld(); len(held) > 0 {

@@ -47,7 +47,7 @@ func (v *view) cannotRestart(m *model.Machine) (model.Wait, bool) {
 	if verdict.OK {
 		return model.Wait{}, false
 	}
-	if v.allowed.worksOn == forRotation && v.onlyOutageHelps(m) {
+	if v.allowed.worksOn == model.ForRotation && v.onlyOutageHelps(m) {
 		message := fmt.Sprintf("%s for rotation %s without a short outage: %s", what, v.Rotation.Name, verdict.Why)
 		return forOperator(v.rotationWait(message, "repair the other servers, or "+acceptOutage), model.CauseConfirmation, model.RemedyRepairServer, model.RemedyAcceptOutage), !v.Rotation.OutageAccepted
 	}

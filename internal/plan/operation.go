@@ -36,26 +36,26 @@ const (
 type allowance struct {
 	// asked is the lowest priority of the rules that are asked.
 	asked priority
-	// worksOn is the cause for which servers are restarted or replaced. The other cause rests.
-	worksOn restartCause
+	// worksOn is the purpose for which servers are restarted or replaced. ForChange stands for the whole rollout.
+	worksOn model.RestartPurpose
 	// actions are the classes of the actions that are carried out. Any other action becomes a wait.
 	actions []model.Class
 }
 
 // allowances is the only place where an operation holds rules back.
 var allowances = [...]allowance{
-	noOperation:        {ordinary, forRollout, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin, model.ClassQueue}},
-	restoring:          {ordinary, forRollout, nil},
-	rotating:           {ordinary, forRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin}},
-	rotatingCritically: {ordinary, forRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},
-	rotatingUrgently:   {essential, forRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},
+	noOperation:        {ordinary, model.ForChange, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin, model.ClassQueue}},
+	restoring:          {ordinary, model.ForChange, nil},
+	rotating:           {ordinary, model.ForRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin}},
+	rotatingCritically: {ordinary, model.ForRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},
+	rotatingUrgently:   {essential, model.ForRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},
 }
 
 func (a allowance) asks(s priority) bool { return s >= a.asked }
 
 func (a allowance) permits(c model.Class) bool { return slices.Contains(a.actions, c) }
 
-func (a allowance) suspendsRollout() bool { return a.worksOn != forRollout }
+func (a allowance) suspendsRollout() bool { return a.worksOn != model.ForChange }
 
 func (v *view) operationStep() operationStep {
 	switch {

@@ -31,7 +31,7 @@ var prepareChangeBeforeRestart = Rule{
 		for _, m := range v.toChange() {
 			switch c := m.Change; {
 			case c == nil, v.isBlocked(m) && c.For >= model.RetryAfter(c.Retries):
-				return do(model.PrepareChange{Machine: m.Name, Reboots: len(v.toReboot()) > 0})
+				return do(model.PrepareChange{Machine: m.Name, Purpose: v.purposeToPrepare(m)})
 			case v.isBlocked(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:
@@ -55,7 +55,7 @@ func (v *view) isBlocked(m *model.Machine) bool {
 	if c == nil {
 		return false
 	}
-	isRepeated := c.Step == model.StepEnded && !v.restartOf(m).mayBeReverted
+	isRepeated := c.Step == model.StepEnded && !traitsOf(m).MayBeReverted
 	return c.State == model.ChangeBlocked || isRepeated
 }
 

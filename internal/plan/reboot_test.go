@@ -19,20 +19,25 @@ func rebooting(n int, changes ...change) model.Observation {
 }
 
 func rebootDue(i int, due bool) change {
-	return machine(i, func(m *model.Machine) { m.RebootDue = due })
+	return machine(i, func(m *model.Machine) {
+		m.Due = slices.DeleteFunc(m.Due, model.RestartPurpose.ComesAfterChanges)
+		if due {
+			m.Due = append(m.Due, model.ForReboot)
+		}
+	})
 }
 
 func rebootAt(i int, step model.ChangeStep, state model.ChangeState) change {
 	return func(s *model.Observation) {
 		at(i, step, state)(s)
-		s.Machines[i-1].Change.Reboots, s.Machines[i-1].Change.NeedsDrain = true, true
+		s.Machines[i-1].Change.Purpose, s.Machines[i-1].Change.NeedsDrain = model.ForReboot, true
 	}
 }
 
 func rebooted(is ...int) change {
 	return func(s *model.Observation) {
 		for _, i := range is {
-			s.Machines[i-1].Change, s.Machines[i-1].RebootDue = nil, false
+			s.Machines[i-1].Change, s.Machines[i-1].Due = nil, nil
 		}
 	}
 }
@@ -56,10 +61,10 @@ func TestStepsOfAReboot(t *testing.T) {
 	ready, drained := excluded(2, time.Minute), rebootAt(2, model.StepDrain, model.ChangeSucceeded)
 	down := rebootAt(2, model.StepSwitch, model.ChangeRunning)
 	run(t, []tcase{
-		{name: "the hosts prepare", given: rebooting(3, noRecord(3)), action: model.PrepareChange{Machine: "cp-3", Reboots: true}},
+		{name: "the hosts prepare", given: rebooting(3, noRecord(3)), action: model.PrepareChange{Machine: "cp-3", Purpose: model.ForReboot}},
 		{name: "a follower begins", given: rebooting(3), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "the drain", given: rebooting(3, rebootAt(2, model.StepAnnounce, model.ChangeSucceeded), ready), action: model.DrainNode{Machine: "cp-2"}},
-		{name: "the reboot", given: rebooting(3, drained, ready), action: model.RestartServer{Machine: "cp-2", Reboots: true}},
+		{name: "the reboot", given: rebooting(3, drained, ready), action: model.RestartServer{Machine: "cp-2", Purpose: model.ForReboot}},
 		{name: "one at a time", given: rebooting(3, down, dead(2)), rule: "wait_for_restart", blames: "cp-2"},
 		{name: "the end", given: rebooting(3, rebootAt(2, model.StepSwitch, model.ChangeSucceeded)), action: ends("cp-2", model.Applied)},
 		{name: "the leader is last", given: rebooting(3, rebooted(2)), action: model.AnnounceRestart{Machine: "cp-3"}},
@@ -111,7 +116,7 @@ func TestHostThatDoesNotReturnStopsTheReboots(t *testing.T) {
 
 func TestWorkersRebootAfterServers(t *testing.T) {
 	const rule = plan.RebootWorkersAfterServers
-	due, busy, begin := workerRebootsDue, workerRestarts(model.CauseWork), model.PrepareWorker{Machine: "w-1", Reboots: true}
+	due, busy, begin := workerRebootsDue, workerRestarts(model.CauseWork), model.PrepareWorker{Machine: "w-1", Purpose: model.ForReboot}
 	blocked := func(s *model.Observation) {
 		s.WorkerRestarts.Reboots = model.WorkerQueue{Left: 1, Blocked: model.WorkerWait{Machine: "w-1", Cause: model.CauseUnhealthy, Message: "cordoned"}}
 	}
@@ -141,7 +146,7 @@ func TestPausedWorkerNamesItsRemedy(t *testing.T) {
 
 func TestRenewalOfWorkers(t *testing.T) {
 	const waits = plan.RebootWorkersAfterServers
-	due, begin := workerRenewalsDue, model.PrepareWorker{Machine: "w-2"}
+	due, begin := workerRenewalsDue, model.PrepareWorker{Machine: "w-2", Purpose: model.ForRenewal}
 	run(t, []tcase{
 		{name: "due", given: healthy(3, due), action: begin, rule: plan.RenewWorkerCertificates},
 		{name: "one at a time", given: healthy(3, due, workerRestarts(model.CauseWork)), rule: waits, blames: "w-3"},

@@ -26,9 +26,9 @@ var rebootWorkersAfterServers = Rule{
 		switch workers := v.WorkerRestarts; {
 		case workers.IsBusy():
 			return wait(v.workerWait(workers.Current))
-		case v.rebootsWorkers() && workers.Reboots.Next != "":
-			return do(model.PrepareWorker{Machine: workers.Reboots.Next, Reboots: true})
-		case v.rebootsWorkers():
+		case v.rolloutIsAtWorkers() && workers.Reboots.Next != "":
+			return do(model.PrepareWorker{Machine: workers.Reboots.Next, Purpose: model.ForReboot})
+		case v.rolloutIsAtWorkers():
 			return wait(v.workerWait(workers.Reboots.Blocked))
 		case workers.Renewals.Left == 0, v.allowed.suspendsRollout():
 			return pass()
@@ -55,7 +55,7 @@ func (v *view) renewalWaits() (model.Decision, bool) {
 
 func (v *view) workerWait(worker model.WorkerWait) model.Wait {
 	what, left := "the reboot", v.WorkerRestarts.Reboots.Left
-	if !v.rebootsWorkers() {
+	if !v.rolloutIsAtWorkers() {
 		what = "the restart"
 		left = v.WorkerRestarts.Renewals.Left
 	}

@@ -22,6 +22,6 @@ var renewWorkerCertificates = Rule{
 		if v.isResting() || !v.isSteady() {
 			return pass()
 		}
-		return do(model.PrepareWorker{Machine: next})
+		return do(model.PrepareWorker{Machine: next, Purpose: model.ForRenewal})
 	},
 }

@@ -23,7 +23,7 @@ var requireHealthyControlPlane = Rule{
 		if v.createsMissing() {
 			return pass()
 		}
-		changes := !v.nothingToChange() || v.allowed.worksOn == forRotation
+		changes := !v.nothingToChange() || v.allowed.worksOn == model.ForRotation
 		for _, m := range v.staying {
 			if !changes && !v.HasLeft(m) {
 				continue

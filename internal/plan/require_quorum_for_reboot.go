@@ -16,7 +16,7 @@ var requireQuorumForReboot = Rule{
 	Options:        []Option{{text: "use 1 or 3 replicas with access to etcd, or remove spec.rollout.rebootAfter"}},
 	decide: func(v *view) (model.Decision, bool) {
 		problem := v.problemOfAll()
-		if problem == "" || len(v.toReboot()) == 0 {
+		if problem == "" || len(v.dueAfterChanges()) == 0 {
 			return pass()
 		}
 		return wait(forOperator(model.Wait{

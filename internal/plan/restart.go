@@ -81,10 +81,10 @@ func (v *view) replacesAny() bool { return slices.ContainsFunc(v.outdated(), v.i
 // toChange returns the servers that are changed in place now. No healthy server
 // restarts beside an unhealthy server that needs the change or a replacement.
 func (v *view) toChange() []*model.Machine {
-	if v.allowed.worksOn == forRotation {
+	if v.allowed.worksOn == model.ForRotation {
 		return v.due()
 	}
-	if due := v.toReboot(); len(due) > 0 {
+	if due := v.dueAfterChanges(); len(due) > 0 {
 		return due
 	}
 	if v.ControlPlane.InPlace == model.InPlaceNever {
@@ -114,7 +114,7 @@ func (v *view) compareRestarts(a, b *model.Machine) int {
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), a.Created.Compare(b.Created), cmp.Compare(a.Name, b.Name))
 }
 
-// RestartOrder returns the names of the Machines that are to be changed in place or to reboot, in order.
+// RestartOrder returns the names of the Machines that are to be changed in place or to restart for a request, in order.
 // The order can change with the leader and with the health of the servers.
 func RestartOrder(s model.Observation) []string {
 	v := newView(&s)
@@ -124,7 +124,7 @@ func RestartOrder(s model.Observation) []string {
 			out = append(out, m.Name)
 		}
 	}
-	for _, m := range slices.SortedFunc(slices.Values(v.toReboot()), v.compareRestarts) {
+	for _, m := range slices.SortedFunc(slices.Values(v.dueAfterChanges()), v.compareRestarts) {
 		out = append(out, m.Name)
 	}
 	return out
@@ -248,31 +248,27 @@ func (v *view) replacesNone() (model.Wait, bool) {
 // SlowCharts is how long RKE2's charts may take before the wait needs an operator.
 const SlowCharts = 10 * time.Minute
 
-// hasNotReturned is the wait for a host that has not reported since its reboot.
+// hasNotReturned is the wait for a late host that only an operator may replace.
 func (v *view) hasNotReturned(m *model.Machine) model.Wait {
+	t := m.Change.Purpose.Traits()
 	advice, remedies := v.wayOut(m)
 	if !m.Change.Overdue {
-		advice, remedies = repairHost, []model.WaitRemedy{model.RemedyRepairServer}
+		advice, remedies = t.Repair, []model.WaitRemedy{model.RemedyRepairServer}
 	}
-	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not returned from its reboot, and no other host reboots", m.Name), advice),
+	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not returned from its %s, and no other host %s", m.Name, t.Name, t.Verb), advice),
 		model.CauseOverdue, remedies...)
 }
 
-const repairHost = "check the console of the host, and RKE2 (" + model.Manual + "operate/reboot.md)"
-
 // wayOut says what ends the wait for a server that has not come back from its restart.
 func (v *view) wayOut(m *model.Machine) (string, []model.WaitRemedy) {
-	repair := "repair RKE2 on the host (" + model.Manual + "operate/in-place-fails.md)"
-	if reboots(m) {
-		repair = repairHost
-	}
+	repair := m.Change.Purpose.Traits().Repair
 	switch {
-	case v.restartOf(m).cause == forRotation:
+	case m.IsDue(model.ForRotation):
 		return v.wayOutOfRotation(m)
 	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
 		return repair + ", or restore a snapshot (" + model.Manual + "operate/restore.md); do not delete the Machine, because etcd needs its member",
 			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyRestore}
-	case m.Change.Desired && !reboots(m):
+	case m.Change.Desired && !m.Change.Purpose.ComesAfterChanges():
 		return repair + ", or delete the Machine; if the change is the cause, set the spec back first",
 			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec, model.RemedyDeleteMachine}
 	default:

@@ -20,7 +20,7 @@ var restartAllServersForRotation = Rule{
 		}
 		r := v.Rotation
 		for _, m := range v.machines {
-			if v.restartOf(m).cause == forRotation {
+			if m.IsDue(model.ForRotation) {
 				return wait(v.notRestarted(m))
 			}
 		}

@@ -16,7 +16,7 @@ var restartServer = Rule{
 	priority:       essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {
-			return do(model.RestartServer{Machine: m.Name, Reboots: m.Change.Reboots})
+			return do(model.RestartServer{Machine: m.Name, Purpose: m.Change.Purpose})
 		}
 		return pass()
 	},

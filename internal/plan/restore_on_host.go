@@ -41,19 +41,19 @@ var restoreOnHost = Rule{
 func (v *view) prepareOnHost(m *model.Machine) (model.Decision, bool) {
 	switch c := m.Change; {
 	case c == nil:
-		return do(model.PrepareChange{Machine: m.Name, Restores: true})
+		return do(model.PrepareChange{Machine: m.Name, Purpose: model.ForRestore})
 	case changeIs(m, model.StepSwitch, model.ChangeRunning):
 		return wait(v.hostWait(m, "the host has not reported the result of an earlier restart", c.Late))
 	case changeIs(m, model.StepSwitch, model.ChangeSucceeded), changeIs(m, model.StepSwitch, model.ChangeFailed):
 		return do(model.EndChange{Machine: m.Name, Outcome: model.Applied}) // the Machine must show what its host runs
-	case !c.Restores || !c.Desired || c.Step != model.StepPrepare:
+	case c.Purpose != model.ForRestore || !c.Desired || c.Step != model.StepPrepare:
 		return do(model.EndChange{Machine: m.Name, Outcome: model.Dropped})
 	case c.State == model.ChangeSucceeded:
 		return do(model.StartRestore{Restore: v.Restore.Name})
 	case c.State == model.ChangeRunning:
 		return wait(v.hostWait(m, "the host checks the snapshot"+hostSays(m), preparesTooLong(m)))
 	case c.For >= model.RetryAfter(c.Retries):
-		return do(model.PrepareChange{Machine: m.Name, Restores: true})
+		return do(model.PrepareChange{Machine: m.Name, Purpose: model.ForRestore})
 	default:
 		return wait(v.restoreWait("the host can't restore the snapshot, and nothing has changed"+hostSays(m),
 			fmt.Sprintf("correct the cause, or delete the RKE2Restore: Drover tries again after %s", model.RetryAfter(c.Retries))))
@@ -69,7 +69,7 @@ func (v *view) continueOnHost() (model.Decision, bool) {
 	}
 	m := v.machines[0]
 	switch c := m.Change; {
-	case c == nil || !c.Restores || !c.Desired:
+	case c == nil || c.Purpose != model.ForRestore || !c.Desired:
 		return end("the record of the restart on Machine " + m.Name + " was removed, so Drover can't tell whether the host has restored the data: see journalctl -u drover-task on the host")
 	case m.Paused:
 		return wait(v.changeWait(m, fmt.Sprintf("restore %s waits, because Machine %s is paused", v.Restore.Name, m.Name), unpause))
@@ -94,7 +94,7 @@ func (v *view) switchOnHost(m *model.Machine) (model.Decision, bool) {
 	if m.Change.Step == model.StepPrepare {
 		return do(model.AnnounceRestart{Machine: m.Name})
 	}
-	return do(model.RestartServer{Machine: m.Name, Restores: true})
+	return do(model.RestartServer{Machine: m.Name, Purpose: model.ForRestore})
 }
 
 // hostWait is a wait of the restore for the work of the host.

@@ -13,14 +13,14 @@ func onHost(r *model.Restore) { r.OnHost = true }
 func restoreAt(step model.ChangeStep, state model.ChangeState) change {
 	return func(s *model.Observation) {
 		at(1, step, state)(s)
-		s.Machines[0].Change.Restores = true
+		s.Machines[0].Change.Purpose = model.ForRestore
 	}
 }
 
 func TestStepsOfARestoreOnTheHost(t *testing.T) {
 	confirmed, begun := restoring(onHost, accepted), restoring(onHost, accepted, started)
 	prepared, blocked := restoreAt(model.StepPrepare, model.ChangeSucceeded), restoreAt(model.StepPrepare, model.ChangeBlocked)
-	prepare := model.PrepareChange{Machine: "cp-1", Restores: true}
+	prepare := model.PrepareChange{Machine: "cp-1", Purpose: model.ForRestore}
 	run(t, []tcase{
 		{name: "unverified", given: healthy(1, restoring(onHost, accepted, unverified)), rule: "verify_data_before_restore"},
 		{name: "no confirmation", given: healthy(1, restoring(onHost)), rule: "accept_loss_before_restore"},
@@ -34,7 +34,7 @@ func TestStepsOfARestoreOnTheHost(t *testing.T) {
 		{name: "blocked for a while", given: healthy(1, confirmed, blocked, lasted(1, plan.BlockedRetry)), action: prepare},
 		{name: "the start", given: healthy(1, confirmed, prepared), action: model.StartRestore{Restore: "back"}},
 		{name: "no server is deleted", given: healthy(1, begun, prepared), action: model.AnnounceRestart{Machine: "cp-1"}},
-		{name: "the switch", given: healthy(1, begun, restoreAt(model.StepAnnounce, model.ChangeSucceeded)), action: model.RestartServer{Machine: "cp-1", Restores: true}},
+		{name: "the switch", given: healthy(1, begun, restoreAt(model.StepAnnounce, model.ChangeSucceeded)), action: model.RestartServer{Machine: "cp-1", Purpose: model.ForRestore}},
 		{name: "paused", given: healthy(1, begun, prepared, paused(1)), blames: "cp-1"},
 		{
 			name: "the host needs no API", rule: plan.RestoreOnHost, blames: "cp-1",

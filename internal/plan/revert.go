@@ -136,7 +136,7 @@ func (v *view) isReplacedNext(m *model.Machine) bool {
 func (v *view) reverted() *model.Machine {
 	for _, m := range v.staying {
 		revertedDesired := m.Change != nil && m.Change.Step == model.StepEnded && m.Change.Desired
-		if revertedDesired && v.restartOf(m).mayBeReverted && v.ControlPlane.InPlace != model.InPlaceNever {
+		if revertedDesired && traitsOf(m).MayBeReverted && v.ControlPlane.InPlace != model.InPlaceNever {
 			return m
 		}
 	}

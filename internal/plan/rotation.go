@@ -27,7 +27,7 @@ func (v *view) isCritical() bool {
 	if !v.restartsAreUrgent() {
 		return v.inStep(model.RotationCall)
 	}
-	hasRestarted := func(m *model.Machine) bool { return v.restartOf(m).cause != forRotation }
+	hasRestarted := func(m *model.Machine) bool { return !m.IsDue(model.ForRotation) }
 	return slices.ContainsFunc(v.machines, v.isDue) || !slices.ContainsFunc(v.machines, hasRestarted)
 }
 
@@ -35,10 +35,20 @@ func (v *view) restartsAreUrgent() bool {
 	return v.inStep(model.RotationRestart) && (v.Rotation.Call() == model.ReplaceToken || v.Rotation.Call() == model.ReplaceKey)
 }
 
+// isUrgent reports whether no replacement could join before the restart of a server.
+func (v *view) isUrgent(m *model.Machine) bool {
+	return m.IsDue(model.ForRotation) && (v.inStep(model.RotationCall) || v.restartsAreUrgent())
+}
+
+// restartsWhileDeleted reports whether a deleted server restarts before the server leaves.
+func (v *view) restartsWhileDeleted(m *model.Machine) bool {
+	return v.isUrgent(m) && v.stageOf(m) == beforeDrain
+}
+
 // isDue reports whether a rotation restarts a server. A host runs no tasks while its kubelet does not report, and
 // such a server must not hold the others.
 func (v *view) isDue(m *model.Machine) bool {
-	if v.restartOf(m).cause != forRotation {
+	if !m.IsDue(model.ForRotation) {
 		return false
 	}
 	stays := !m.Deleting || v.restartsWhileDeleted(m)

@@ -25,7 +25,7 @@ func rotating(n int, calls []model.Call, step model.RotationStep, changes ...cha
 		}
 	}}
 	for i := 1; i <= n && step != model.RotationPending && step != model.RotationWorkers; i++ {
-		all = append(all, machine(i, func(m *model.Machine) { m.RestartDue = true }), at(i, model.StepPrepare, model.ChangeSucceeded))
+		all = append(all, machine(i, func(m *model.Machine) { m.Due = []model.RestartPurpose{model.ForRotation} }), at(i, model.StepPrepare, model.ChangeSucceeded))
 	}
 	return healthy(n, append(all, changes...)...)
 }
@@ -43,7 +43,7 @@ func attempt(state model.CallState, machine string, d time.Duration) change {
 func restarted(is ...int) change {
 	return func(s *model.Observation) {
 		for _, i := range is {
-			s.Machines[i-1].Change, s.Machines[i-1].RestartDue = nil, false
+			s.Machines[i-1].Change, s.Machines[i-1].Due = nil, nil
 		}
 	}
 }
@@ -84,7 +84,7 @@ func TestRotationStarts(t *testing.T) {
 		{name: "secretbox with confirmation", given: rotating(3, ofSecretbox, pending, confirmations), action: advance(prepare, 0)},
 		{name: "one server needs no confirmation", given: rotating(1, ofSecretbox, pending), action: advance(prepare, 0)},
 		{name: "two servers need confirmation", given: rotating(2, ofCertificates, pending), rule: plan.StartRotationWhenSettled, blames: "r"},
-		{name: "hosts prepare first", given: rotating(3, ofToken, prepare, noRecord(2), snapshot(false, model.Known(false, now))), action: model.PrepareChange{Machine: "cp-2"}},
+		{name: "hosts prepare first", given: rotating(3, ofToken, prepare, noRecord(2), snapshot(false, model.Known(false, now))), action: model.PrepareChange{Machine: "cp-2", Purpose: model.ForRotation}},
 		{name: "then the snapshot", given: rotating(3, ofToken, prepare, snapshot(false, model.Known(false, now))), action: model.TakeSnapshot{Snapshot: "before"}},
 		{name: "the snapshot has failed", given: rotating(3, ofToken, prepare, snapshot(true, model.Known(false, now))), rule: "take_snapshot_before_rotation", blames: "before"},
 		{name: "the snapshot is available", given: rotating(3, ofToken, prepare, snapshot(true, model.Known(true, now))), action: advance(model.RotationCall, 0)},
@@ -163,7 +163,7 @@ func TestRotationRestarts(t *testing.T) {
 		},
 		{
 			name:  "after a while",
-			given: rotating(3, ofAESKeys, step, at(2, model.StepEnded, model.ChangeReverted), lasted(2, plan.BlockedRetry)), action: model.PrepareChange{Machine: "cp-2"},
+			given: rotating(3, ofAESKeys, step, at(2, model.StepEnded, model.ChangeReverted), lasted(2, plan.BlockedRetry)), action: model.PrepareChange{Machine: "cp-2", Purpose: model.ForRotation},
 		},
 		{name: "the next worker", given: workers(model.RotatingWorkers{Left: 2, Node: "w"}), action: model.RestartWorker{Node: "w"}},
 		{name: "a worker restarts", given: workers(model.RotatingWorkers{Left: 2, Node: "w", Busy: true}), blames: "w"},

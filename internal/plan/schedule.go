@@ -35,7 +35,7 @@ func (v *view) lacksSlot() bool {
 // restart that was announced has already begun, and the change of an unhealthy server is a repair. Earlier rules finish
 // a replacement and make all other repairs.
 func (v *view) needsWindowOrSlot() bool {
-	hasBegun := v.announced() != nil || v.workerReboots()
+	hasBegun := v.announced() != nil || v.workerHasBegun()
 	return v.lacksWindowOrSlot() && !hasBegun && !v.repairsByChange()
 }
 
@@ -52,8 +52,8 @@ func (v *view) isNextServerReady() bool {
 		_, unsafe := v.cannotRestart(slices.MinFunc(next, v.compareRestarts))
 		return !unsafe && v.restarting == nil
 	}
-	if v.rebootsWorkers() {
-		return v.WorkerRestarts.Reboots.Next != ""
+	if v.rolloutIsAtWorkers() {
+		return v.WorkerRestarts.AfterChanges().Next != ""
 	}
 	d, _ := v.replaceOutdated()
 	return d.Action != nil
@@ -89,10 +89,10 @@ func (v *view) rolloutRests() bool {
 		return false
 	}
 	snapshotUnknown := v.RolloutSnapshot != nil && !v.RolloutSnapshot.Available.Known
-	if v.awaitsSnapshot() || snapshotUnknown || v.workerReboots() {
+	if v.awaitsSnapshot() || snapshotUnknown || v.workerHasBegun() {
 		return false
 	}
-	return !slices.ContainsFunc(append(v.outdated(), v.toReboot()...), func(m *model.Machine) bool {
+	return !slices.ContainsFunc(append(v.outdated(), v.dueAfterChanges()...), func(m *model.Machine) bool {
 		return m.Change != nil && m.Change.State != model.ChangeSucceeded
 	})
 }
@@ -114,7 +114,7 @@ func (v *view) needsHealth() bool {
 	if v.mayReleaseSlot() {
 		return true
 	}
-	spreadsChange := v.hasRolloutWork() && !v.workerReboots() && !v.ControlPlane.HealthPolicy.Waived
+	spreadsChange := v.hasRolloutWork() && !v.workerHasBegun() && !v.ControlPlane.HealthPolicy.Waived
 	return spreadsChange && !v.isResting() && v.reverted() == nil
 }
 
@@ -125,7 +125,7 @@ func RequiredHealth(s model.Observation) time.Duration { return newView(&s).requ
 func (v *view) requiredHealth() time.Duration {
 	policy := v.ControlPlane.HealthPolicy
 	afterChange := policy.AfterChange || slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
-		return m.UpToDate() && (!m.RebootDue || len(v.outdated()) > 0)
+		return m.UpToDate() && (!m.IsDueAfterChanges() || len(v.outdated()) > 0)
 	})
 	switch {
 	case v.mayReleaseSlot():
@@ -142,8 +142,8 @@ func (v *view) missesWindow(m *model.Machine) bool {
 	if v.ControlPlane.ClosedWindow == nil {
 		return false
 	}
-	if r := v.restartOf(m); r.cause == forRotation {
-		return v.Rotation.FollowsWindows && !r.urgent
+	if m.IsDue(model.ForRotation) {
+		return v.Rotation.FollowsWindows && !v.isUrgent(m)
 	}
 	return !v.isRepairedByChange(m)
 }

@@ -33,7 +33,7 @@ var waitForCharts = Rule{
 			return pass()
 		}
 		candidates := v.toChange()
-		if len(candidates) == 0 || !v.restartOf(candidates[0]).followsSchedule || slices.ContainsFunc(candidates, v.isRepairedByChange) {
+		if len(candidates) == 0 || !traitsOf(candidates[0]).FollowsSchedule || slices.ContainsFunc(candidates, v.isRepairedByChange) {
 			return pass()
 		}
 		w := model.Wait{

@@ -32,7 +32,7 @@ var waitForOverdueRestart = Rule{
 		if m == nil || !m.Change.Overdue {
 			return pass()
 		}
-		if m.Change.Reboots {
+		if !m.Change.Purpose.Traits().MayBeRemediated {
 			return wait(v.hasNotReturned(m))
 		}
 		advice, remedies := v.wayOut(m)
@@ -49,7 +49,6 @@ var waitForOverdueRestart = Rule{
 	},
 }
 
-// skipsRemediationTooLong is never true for a reboot: after a replacement, the rollout would go on to lose the next host.
 func skipsRemediationTooLong(c *model.Change) bool {
-	return c.Overdue && c.SkipsRemediation && !c.Reboots
+	return c.Overdue && c.SkipsRemediation && c.Purpose.Traits().MayBeRemediated
 }

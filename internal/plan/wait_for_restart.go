@@ -25,7 +25,8 @@ var waitForRestart = Rule{
 		if m == nil || m.Change.Overdue {
 			return pass()
 		}
-		if m.Change.Late && m.Change.Reboots {
+		t := m.Change.Purpose.Traits()
+		if m.Change.Late && !t.MayBeRemediated {
 			return wait(v.hasNotReturned(m))
 		}
 		if m.Change.Late {
@@ -33,8 +34,8 @@ var waitForRestart = Rule{
 				"check the host: journalctl -u drover-task -u rke2-server ("+model.Manual+"operate/in-place-fails.md)"), model.CauseOverdue, model.RemedyRepairServer))
 		}
 		message := fmt.Sprintf("Machine %s applies the change and restarts RKE2", m.Name)
-		if m.Change.Reboots {
-			message = fmt.Sprintf("the host of Machine %s reboots", m.Name)
+		if m.Change.Purpose.ComesAfterChanges() {
+			message = fmt.Sprintf("the host of Machine %s %s", m.Name, t.Verb)
 		}
 		if v.isAlone() {
 			message += "; the server is the only one, so the workload API is unreachable for a while"

@@ -30,15 +30,15 @@ var waitForRestartedServer = Rule{
 		if v.createsMissing() && v.allowed.permits(model.ClassJoin) {
 			return pass()
 		}
-		c := m.Change
+		c, t := m.Change, m.Change.Purpose.Traits()
 		problem := ""
 		if w, unhealthy := v.unhealthyWait(m); unhealthy {
 			problem = ": " + w.Message
 		}
 		wayOut, remedies := v.wayOut(m)
-		if reboots(m) {
-			wayOut += "; to end the reboots, remove spec.rollout.rebootAfter"
-		} else if v.restartOf(m).cause == forRollout {
+		if c.Purpose.ComesAfterChanges() {
+			wayOut += "; " + t.Withdrawal
+		} else if !m.IsDue(model.ForRotation) {
 			wayOut = "correct the spec, or " + wayOut
 		}
 		switch {
@@ -50,8 +50,8 @@ var waitForRestartedServer = Rule{
 				Because(model.CauseFailing, model.RemedyCorrectBlocker))
 		case c.State == model.ChangeReverted:
 			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
-		case c.State == model.ChangeFailed && c.Reboots:
-			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the reboot of Machine %s has failed, and no other host reboots%s", m.Name, hostSays(m)), wayOut),
+		case c.State == model.ChangeFailed && c.Purpose.ComesAfterChanges():
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("%s of Machine %s has failed, and no other host %s%s", t.Subject, m.Name, t.Verb, hostSays(m)), wayOut),
 				model.CauseFailed, remedies...))
 		case c.State == model.ChangeFailed && v.IsHealthy(m):
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reported the change as failed, and has not found RKE2 healthy since%s", m.Name, hostSays(m)),

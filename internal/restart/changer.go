@@ -81,7 +81,7 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 		Restart: to.Restart, OnlyRestart: desired.OnlyRestarts(from, to), Sequence: s.sequence,
 	}
 	r.RestoresOnFailure = !r.OnlyRestart && restoresOnFailure(s.ControlPlane, s.sequence)
-	if r.Reboots() {
+	if r.Purpose() == model.ForReboot {
 		r.BootID = bootID(s.Machine)
 	}
 	before, _ := RecordOf(s.Machine)
@@ -120,9 +120,10 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *ChangeRecord,
 		r.State = model.ChangeSucceeded
 		return nil
 	}
-	r.NeedsDrain = r.Reboots() || (version.ChangesMinor(change.From, change.To) && !r.Restores())
-	if r.Reboots() {
-		change.Reboot.Age = c.now().Sub(s.ControlPlane.Spec.Rollout.RebootAfter.Time)
+	traits := change.Purpose.Traits()
+	r.NeedsDrain = traits.Drains || (traits.FollowsSpec && version.ChangesMinor(change.From, change.To))
+	if change.Purpose == model.ForReboot {
+		change.Age = c.now().Sub(s.ControlPlane.Spec.Rollout.RebootAfter.Time)
 	}
 	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
 	if err != nil {

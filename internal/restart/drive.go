@@ -8,7 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/plan/worker"
 )
 
-// Worker is one worker with the record of one cause. A Worker decides nothing. Package test/sim/workers repeats the order of
+// Worker is one worker with the record of one purpose. A Worker decides nothing. Package test/sim/workers repeats the order of
 // the writes of each step.
 type Worker interface {
 	// Read reads the objects of the worker.

@@ -48,7 +48,7 @@ func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Sub
 // checkAgain lets the host repeat its check of a failed change, because only the host can end that failure. A failed
 // restart for a rotation is repeated instead.
 func (c *Changer) checkAgain(ctx context.Context, cluster *workload.Cluster, s *Subject, r ChangeRecord) (model.ChangeState, string, error) {
-	if r.IsRotation() {
+	if r.Purpose() == model.ForRotation {
 		return r.State, r.Message, nil
 	}
 	read, idle := s.task(r, nodetask.Read), r.ID+" not checked"

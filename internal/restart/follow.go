@@ -19,6 +19,9 @@ import (
 // much later would restart RKE2, when the checks that allowed the restart are outdated.
 const startTime = 45 * time.Second
 
+// needless is the result of a preparation whose host has booted since the request. No record stores this state.
+const needless model.ChangeState = "Needless"
+
 // Follow does the harmless work of a running step, and writes the state of the step to the record. Follow never
 // restarts a node. Follow also removes the marks of a change without a record. Without such work, Follow sends no request.
 func (c *Changer) Follow(ctx context.Context, s *Subject) error {

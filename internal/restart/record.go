@@ -30,7 +30,7 @@ type ChangeRecord struct {
 	Digest  string `json:"digest"`
 	// Sequence is the value of controlplanev1.SequenceAnnotation after the change, 0 for none.
 	Sequence int `json:"sequence,omitzero"`
-	// NeedsDrain is true if the minor version changes, or the host reboots.
+	// NeedsDrain is true if the minor version changes, or the purpose always drains.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
 	// DrainEndsAt is when the timeout of the drain ends, zero for never. DrainEndsAt is for messages only.
 	DrainEndsAt metav1.Time `json:"drainEndsAt,omitzero"`
@@ -61,6 +61,9 @@ func RecordOf(m *clusterv1.Machine) (ChangeRecord, bool) {
 	return r, true
 }
 
+// Purpose returns what the change was prepared for.
+func (r ChangeRecord) Purpose() model.RestartPurpose { return r.Restart.Purpose(r.OnlyRestart) }
+
 // LeadsTo reports whether the change is the one that the spec asks for. A reverted change is tried again with another
 // timeout, because the timeout may have been the cause. A restart that has begun stays desired with another timeout.
 // So does a restart for a rotation, which may be urgent by now.
@@ -68,7 +71,7 @@ func (r ChangeRecord) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPl
 	if r.Digest != to.Digest() {
 		return false
 	}
-	if r.Step == model.StepSwitch || r.IsRotation() {
+	if r.Step == model.StepSwitch || r.Purpose() == model.ForRotation {
 		return true
 	}
 	// A host must not keep a confirmation that the user has withdrawn, or that was for a single server.
@@ -84,7 +87,7 @@ func restoresOnFailure(cp *controlplanev1.RKE2ControlPlane, sequence int) bool {
 // OverdueAfter returns how long StepSwitch can last on a working host.
 func (r ChangeRecord) OverdueAfter() time.Duration {
 	longest := nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
-	if r.RestoresOnFailure || r.Restores() {
+	if r.RestoresOnFailure || r.Purpose() == model.ForRestore {
 		return longest + nodetask.ResetTime
 	}
 	return longest

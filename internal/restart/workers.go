@@ -61,13 +61,13 @@ func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.Wor
 		out.Current = c.rolloutWorker(s, all[i]).look(ctx).progress()
 		return out, nil
 	}
-	c.findNext(ctx, s, Reboot(s.ControlPlane), reboots, &out.Reboots)
-	c.findNext(ctx, s, desired.Restart{Certificates: true}, renewals, &out.Renewals)
+	c.findNext(ctx, s, model.ForReboot, reboots, &out.Reboots)
+	c.findNext(ctx, s, model.ForRenewal, renewals, &out.Renewals)
 	return out, nil
 }
 
 // findNext completes a queue. Workers that seem to be fit come first.
-func (c *Changer) findNext(ctx context.Context, s *scope.Scope, restart desired.Restart, due []*clusterv1.Machine, queue *model.WorkerQueue) {
+func (c *Changer) findNext(ctx context.Context, s *scope.Scope, p model.RestartPurpose, due []*clusterv1.Machine, queue *model.WorkerQueue) {
 	var likely, others []*clusterv1.Machine
 	for _, m := range due {
 		if w := c.rolloutWorker(s, m); conditions.IsTrue(m, clusterv1.MachineNodeReadyCondition) && w.frozen()+w.rival() == "" {
@@ -77,9 +77,7 @@ func (c *Changer) findNext(ctx context.Context, s *scope.Scope, restart desired.
 		}
 	}
 	for _, m := range slices.Concat(likely, others)[:min(len(due), maxCandidates)] {
-		w := c.rolloutWorker(s, m)
-		w.restart = restart
-		blocked, canBegin := w.look(ctx).obstacle()
+		blocked, canBegin := c.candidate(s, m, p).look(ctx).obstacle()
 		if canBegin {
 			queue.Next = m.Name
 			queue.Blocked = model.WorkerWait{}
@@ -93,7 +91,7 @@ func (c *Changer) findNext(ctx context.Context, s *scope.Scope, restart desired.
 var ErrWorkerChanged = errors.New("the workers have changed since the decision")
 
 // PrepareWorker begins the reboot of a worker, or the renewal of its certificates.
-func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string, reboots bool) error {
+func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string, p model.RestartPurpose) error {
 	// The cache may lack the record of the last worker that has begun, and the observation does not cover workers.
 	machines, err := s.AllMachines(ctx, c.Live)
 	if err != nil {
@@ -104,11 +102,7 @@ func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string
 	if i < 0 || slices.ContainsFunc(all, hasRolloutRecord) {
 		return ErrWorkerChanged
 	}
-	w := c.rolloutWorker(s, all[i])
-	w.restart = desired.Restart{Certificates: true}
-	if reboots {
-		w.restart = Reboot(s.ControlPlane)
-	}
+	w := c.candidate(s, all[i], p)
 	if _, canBegin := w.look(ctx).obstacle(); !canBegin || !w.isDue() {
 		return ErrWorkerChanged
 	}
@@ -117,8 +111,8 @@ func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string
 	return err
 }
 
-// FollowWorkers continues the restarts that have begun, and begins none.
-func (c *Changer) FollowWorkers(ctx context.Context, s *scope.Scope) error {
+// DriveWorkers drains and restarts the workers that PrepareWorker has begun, as the rules of package plan/worker decide.
+func (c *Changer) DriveWorkers(ctx context.Context, s *scope.Scope) error {
 	if s.Paused() {
 		return nil
 	}
@@ -168,8 +162,8 @@ func (w *rolloutWorker) progress() model.WorkerWait {
 		if r.Step == model.StepPrepare {
 			out.Message = "the host has not prepared the restart in time"
 		}
-	case r.Reboots() && r.Step == model.StepSwitch && r.State == model.ChangeRunning:
-		out.Message = "the host reboots"
+	case f.Purpose.ComesAfterChanges() && r.Step == model.StepSwitch && r.State == model.ChangeRunning:
+		out.Message = f.Purpose.Traits().Work
 	}
 	return out
 }

@@ -44,6 +44,16 @@ func (c *Changer) rolloutWorker(s *scope.Scope, m *clusterv1.Machine) *rolloutWo
 	}
 }
 
+// candidate returns a worker that may begin a restart.
+func (c *Changer) candidate(s *scope.Scope, m *clusterv1.Machine, p model.RestartPurpose) *rolloutWorker {
+	w := c.rolloutWorker(s, m)
+	w.restart = Request(s, p)
+	return w
+}
+
+// purpose is never that of an update or a rotation: the record of a worker has no mark of a round.
+func (w *rolloutWorker) purpose() model.RestartPurpose { return w.restart.Purpose(true) }
+
 // Read implements Worker. An unreachable cluster is no error, because a restart that has not begun must be dropped then too.
 func (w *rolloutWorker) Read(ctx context.Context) error {
 	m := &clusterv1.Machine{}
@@ -82,7 +92,7 @@ func (w *rolloutWorker) look(ctx context.Context) *rolloutWorker {
 // Facts implements Worker.
 func (w *rolloutWorker) Facts() worker.Facts {
 	m, cp := w.subject.Machine, w.scope.ControlPlane
-	f := worker.Facts{Cause: worker.Rollout, Frozen: w.frozen(), Rival: w.rival(), Unfit: w.unfit(), Unproven: w.unready()}
+	f := worker.Facts{Purpose: w.purpose(), Frozen: w.frozen(), Rival: w.rival(), Unfit: w.unfit(), Unproven: w.unready()}
 	f.Update = worker.UpdateFacts{Mode: model.InPlaceRequire, Paused: w.paused(), ClosedWindow: w.closedWindow()}
 	r, recorded := RecordOf(m)
 	if !r.BelongsToRollout() {
@@ -93,7 +103,7 @@ func (w *rolloutWorker) Facts() worker.Facts {
 	f.Marked = SkipsRemediation(m)
 	f.Attempt = model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, NeedsDrain: r.NeedsDrain,
-		For: lasted, Overdue: lasted > r.OverdueAfter(), Desired: !r.Reboots() || r.IsRequestedReboot(cp, m),
+		For: lasted, Overdue: lasted > r.OverdueAfter(), Desired: w.purpose() != model.ForReboot || r.IsRequestedReboot(cp, m),
 	}
 	f.Update.HasSpec = !w.isDue()
 	f.Update.Superseded = w.isWithdrawn()
@@ -105,7 +115,7 @@ func (w *rolloutWorker) isDue() bool {
 	if w.isWithdrawn() {
 		return false
 	}
-	if w.restart.Reboot != "" {
+	if w.purpose() == model.ForReboot {
 		return desired.IsRebootDue(w.scope.ControlPlane, w.subject.Machine, w.now())
 	}
 	return desired.IsWorkerRenewalDue(w.scope.ControlPlane, w.subject.Machine, w.now())
@@ -116,8 +126,8 @@ func (w *rolloutWorker) isWithdrawn() bool {
 	if desired.IsLeftOut(w.subject.Machine) {
 		return true
 	}
-	if w.restart.Reboot != "" {
-		return w.restart != Reboot(w.scope.ControlPlane)
+	if w.purpose() == model.ForReboot {
+		return w.restart != Request(w.scope, model.ForReboot)
 	}
 	return !desired.RenewsWorkers(w.scope.ControlPlane)
 }
@@ -185,7 +195,7 @@ func (w *rolloutWorker) unfit() string {
 		return why
 	}
 	_, own := w.node.Annotations[controlplanev1.CordonedAnnotation]
-	if cordoned := w.node.Spec.Unschedulable && !own; cordoned && w.restart.Reboot != "" {
+	if cordoned := w.node.Spec.Unschedulable && !own; cordoned && w.purpose() == model.ForReboot {
 		return "Node " + w.node.Name + " is cordoned, and another tool may be about to reboot the host"
 	}
 	return ""
@@ -205,7 +215,7 @@ func (w *rolloutWorker) Do(ctx context.Context, d worker.Decision) error {
 	case worker.Drain:
 		return w.Drain(ctx, s)
 	case worker.Switch:
-		_, to := s.RecordedStates(r)
+		_, to := s.StatesFor(r.Restart, r.Version)
 		return w.Switch(ctx, s, to)
 	case worker.Accept:
 		return w.End(ctx, s, model.Applied)

@@ -75,24 +75,24 @@ func (w site) observe() model.WorkerRestarts {
 	return out
 }
 
-func (w site) begin(name string, reboots bool) error {
-	return w.changer.PrepareWorker(w.t.Context(), w.Scope(), name, reboots)
+func (w site) begin(name string, p model.RestartPurpose) error {
+	return w.changer.PrepareWorker(w.t.Context(), w.Scope(), name, p)
 }
 
 // passes continues the restarts until they wait for a host, and returns the record of w0.
 func (w site) passes() restart.ChangeRecord {
 	w.t.Helper()
 	for range 4 {
-		w.g.Expect(w.changer.FollowWorkers(w.t.Context(), w.Scope())).To(Succeed())
+		w.g.Expect(w.changer.DriveWorkers(w.t.Context(), w.Scope())).To(Succeed())
 	}
 	r, _ := restart.RecordOf(w.worker("w0"))
 	return r
 }
 
 // switches brings w0 to StepSwitch.
-func (w site) switches(reboots bool) {
+func (w site) switches(p model.RestartPurpose) {
 	w.t.Helper()
-	w.g.Expect(w.begin("w0", reboots)).To(Succeed())
+	w.g.Expect(w.begin("w0", p)).To(Succeed())
 	w.report("Succeeded")
 	w.g.Expect(w.passes()).To(And(HaveField("Step", model.StepSwitch), HaveField("State", model.ChangeRunning)))
 	w.g.Expect(w.worker("w0").Annotations).To(HaveKey(clusterv1.MachineSkipRemediationAnnotation))
@@ -108,14 +108,14 @@ func (w site) expectEnded() {
 func TestWorkersRebootOneAtATime(t *testing.T) {
 	w := newSite(t)
 	w.g.Expect(w.observe()).To(BeZero())
-	w.g.Expect(w.begin("w0", true)).To(MatchError(restart.ErrWorkerChanged), "no request")
+	w.g.Expect(w.begin("w0", model.ForReboot)).To(MatchError(restart.ErrWorkerChanged), "no request")
 	request := w.requestReboot()
 	w.g.Expect(w.observe()).To(Equal(model.WorkerRestarts{Reboots: model.WorkerQueue{Left: 2, Next: "w0"}}))
 	w.g.Expect(w.passes()).To(BeZero(), "only the planner begins a worker")
 
-	w.switches(true)
+	w.switches(model.ForReboot)
 	w.g.Expect(w.getNode().Spec.Unschedulable).To(BeTrue())
-	w.g.Expect(w.begin("w1", true)).To(MatchError(restart.ErrWorkerChanged))
+	w.g.Expect(w.begin("w1", model.ForReboot)).To(MatchError(restart.ErrWorkerChanged))
 	w.g.Expect(w.observe()).To(Equal(model.WorkerRestarts{
 		Reboots: model.WorkerQueue{Left: 2}, Current: model.WorkerWait{Machine: "w0", Cause: model.CauseWork, Message: "the host reboots"},
 	}))
@@ -131,7 +131,7 @@ func TestWorkersRebootOneAtATime(t *testing.T) {
 func TestWorkerThatHasBootedIsNotDrained(t *testing.T) {
 	w := newSite(t)
 	request, pod := w.requestReboot(), w.pod("shop")
-	w.g.Expect(w.begin("w0", true)).To(Succeed())
+	w.g.Expect(w.begin("w0", model.ForReboot)).To(Succeed())
 	w.report("Needless")
 	w.expectEnded()
 	w.g.Expect(w.worker("w0").Annotations).To(HaveKeyWithValue(controlplanev1.RebootedAfterAnnotation, request))
@@ -151,7 +151,7 @@ func TestWorkerThatCannotBeginComesLast(t *testing.T) {
 		w.leaveOut("w1")
 		w.g.Expect(w.observe().Reboots).To(And(HaveField("Left", 1), HaveField("Next", ""),
 			HaveField("Blocked.Machine", "w0"), HaveField("Blocked.Cause", model.CauseUnhealthy), HaveField("Blocked.Message", ContainSubstring(want))))
-		w.g.Expect([]error{w.begin("w0", true), w.begin("w1", true)}).To(HaveEach(MatchError(restart.ErrWorkerChanged)))
+		w.g.Expect([]error{w.begin("w0", model.ForReboot), w.begin("w1", model.ForReboot)}).To(HaveEach(MatchError(restart.ErrWorkerChanged)))
 	}
 }
 
@@ -165,7 +165,7 @@ func TestWithdrawnRebootEndsTheDrain(t *testing.T) {
 		w := newSite(t)
 		w.requestReboot()
 		w.pod("shop")
-		w.g.Expect(w.begin("w0", true)).To(Succeed())
+		w.g.Expect(w.begin("w0", model.ForReboot)).To(Succeed())
 		w.report("Succeeded")
 		w.g.Expect(w.passes().Step).To(Equal(model.StepDrain))
 		w.g.Expect(w.observe().Current.Cause).To(Equal(model.CauseDrain))
@@ -180,7 +180,7 @@ func TestMarkOfALostRebootGoesAfterTheRotation(t *testing.T) {
 	w := newSite(t)
 	w.requestReboot()
 	w.pod("shop")
-	w.g.Expect(w.begin("w0", true)).To(Succeed())
+	w.g.Expect(w.begin("w0", model.ForReboot)).To(Succeed())
 	w.report("Succeeded")
 	w.g.Expect(w.passes().Step).To(Equal(model.StepDrain))
 	w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Rollout.RebootAfter = metav1.Time{} })
@@ -199,7 +199,7 @@ func TestMarkOfALostRebootGoesAfterTheRotation(t *testing.T) {
 func TestWorkerThatDoesNotReturnStopsTheOthers(t *testing.T) {
 	w := newSite(t)
 	w.requestReboot()
-	w.switches(true)
+	w.switches(model.ForReboot)
 	w.nodeIsReady(corev1.ConditionUnknown)
 	w.now = w.now.Add(24 * time.Hour)
 	w.g.Expect(w.passes().Step).To(Equal(model.StepSwitch))
@@ -216,9 +216,9 @@ func TestRenewalOfAWorkerKeepsItsPods(t *testing.T) {
 	w.editNode(func(n *corev1.Node) { n.Spec.Unschedulable = true })
 	w.g.Expect(w.observe()).To(Equal(model.WorkerRestarts{Renewals: model.WorkerQueue{Left: 2, Next: "w0"}}))
 	w.editNode(func(n *corev1.Node) { n.Spec.Unschedulable = false })
-	w.switches(false)
+	w.switches(model.ForRenewal)
 	w.g.Expect(w.getNode().Spec.Unschedulable || w.terminates(pod)).To(BeFalse())
-	w.g.Expect(w.begin("w1", false)).To(MatchError(restart.ErrWorkerChanged))
+	w.g.Expect(w.begin("w1", model.ForRenewal)).To(MatchError(restart.ErrWorkerChanged))
 	w.report("Succeeded")
 	w.expectEnded()
 	w.g.Expect(w.worker("w0").Annotations).To(And(
@@ -230,7 +230,7 @@ func TestRenewalOfAWorkerKeepsItsPods(t *testing.T) {
 func TestRestoredCordonIsRemovedUnlessTheWorkerRestarts(t *testing.T) {
 	w := newSite(t)
 	w.requestReboot()
-	w.switches(true)
+	w.switches(model.ForReboot)
 	cluster, err := w.changer.Clusters.Connect(t.Context(), w.Scope().ClusterKey())
 	w.g.Expect(err).NotTo(HaveOccurred())
 	w.g.Expect(restart.ReleaseWorkers(t.Context(), cluster, []clusterv1.Machine{*w.worker("w0")})).To(Succeed())

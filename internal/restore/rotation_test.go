@@ -36,7 +36,7 @@ func makeUpRotation(s *scope.Scope, seen *model.Observation) {
 		return
 	}
 	for i := range seen.Machines {
-		seen.Machines[i].RestartDue = false
+		seen.Machines[i].Due = nil
 	}
 	switch op := s.Operation; {
 	case r.What == model.EncryptionKeys:

@@ -98,8 +98,8 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 // actor is the real one, and accepts that the made-up workers can't be reached.
 type actor struct{ *act.Actor }
 
-func (a actor) Follow(ctx context.Context, s *scope.Scope) error {
-	if err := a.Actor.Follow(ctx, s); !errors.Is(err, workload.ErrNotConnected) {
+func (a actor) Continue(ctx context.Context, s *scope.Scope) error {
+	if err := a.Actor.Continue(ctx, s); !errors.Is(err, workload.ErrNotConnected) {
 		return err
 	}
 	return nil

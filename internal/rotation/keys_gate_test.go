@@ -132,7 +132,7 @@ func TestSecretsAreReadOnlyWhileAServerHasThePreviousKey(t *testing.T) {
 	ctx := workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: time.Minute, Call: time.Minute})
 	advance := func(step model.RotationStep) {
 		w.Expect(w.writer.Advance(ctx, w.scope, model.AdvanceRotation{Step: step}, nil)).To(Succeed())
-		w.Expect(w.writer.Follow(ctx, w.scope)).To(Succeed())
+		w.Expect(w.writer.Continue(ctx, w.scope)).To(Succeed())
 	}
 	empty := systemSecret("empty")
 	empty.Data = nil

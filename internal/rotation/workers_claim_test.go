@@ -71,7 +71,7 @@ func TestClaimOutlivesAStaleRecord(t *testing.T) {
 	for _, earlier := range []record.WorkerRestart{preparing, {}} {
 		r := w.stored
 		r.Worker = earlier
-		w.Expect(w.workers.Follow(w.ctx, w.s, &r, func() error { return nil })).To(Succeed())
+		w.Expect(w.workers.Drive(w.ctx, w.s, &r, func() error { return nil })).To(Succeed())
 		w.Expect(restart.Claimant(w.machine("a"))).To(Equal("audit"))
 		w.Expect(w.pods()).NotTo(BeEmpty())
 	}

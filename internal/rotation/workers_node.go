@@ -177,7 +177,7 @@ func (n worker) exemption() string {
 
 // facts describes the worker without an attempt and without marks.
 func (n worker) facts() engine.Facts {
-	f := engine.Facts{Cause: engine.Rotation}
+	f := engine.Facts{Purpose: model.ForRotation}
 	if m := n.machine; m != nil {
 		f.Rotation.HasMachine = true
 		if annotations.HasPaused(m) {
@@ -243,6 +243,7 @@ func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error)
 		in.Config.AgentConfig.DataDir = dir
 	}
 	change := render.Restart(in)
+	change.Purpose = model.ForRotation
 	change.From = release
 	change.To = release
 	// The token of a Node that has joined by hand may be an expired bootstrap token, so the Node needs its client

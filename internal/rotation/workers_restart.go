@@ -70,8 +70,8 @@ func newRestart(node string) record.WorkerRestart {
 	return record.WorkerRestart{Node: node, Task: rand.String(12), Step: model.StepPrepare}
 }
 
-// Follow continues the restart that has begun, and begins no other worker's. r may be nil or in any step.
-func (w *Workers) Follow(ctx context.Context, s *scope.Scope, r *record.Rotation, save func() error) error {
+// Drive continues the restart that has begun, and begins no other worker's. r may be nil or in any step.
+func (w *Workers) Drive(ctx context.Context, s *scope.Scope, r *record.Rotation, save func() error) error {
 	switch {
 	case s.Paused():
 		return nil

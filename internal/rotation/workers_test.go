@@ -95,7 +95,7 @@ func TestNoWorkerRestartsWithoutARecord(t *testing.T) {
 	w.Expect(err).NotTo(HaveOccurred())
 	w.hostsWork()
 	r, conflict := w.stored, errors.New("conflict")
-	w.Expect(w.workers.Follow(w.ctx, w.s, &r, func() error { return conflict })).To(MatchError(conflict))
+	w.Expect(w.workers.Drive(w.ctx, w.s, &r, func() error { return conflict })).To(MatchError(conflict))
 	w.hostsWork()
 	w.Expect(w.restarted).To(BeEmpty())
 	w.Expect(r).To(Equal(w.stored))
@@ -252,7 +252,7 @@ func TestNewAndForeignNodesDoNotRestart(t *testing.T) {
 	w.addNode("cloud", func(n *corev1.Node) { n.Labels = map[string]string{"type": "virtual-kubelet"} })
 	w.addNode("other", func(n *corev1.Node) { n.Status.NodeInfo.KubeletVersion = "v1.36.3" })
 	w.stored.Step = model.RotationRestart
-	w.Expect(w.workers.Follow(w.ctx, w.s, &w.stored, nil)).To(Succeed())
+	w.Expect(w.workers.Drive(w.ctx, w.s, &w.stored, nil)).To(Succeed())
 	w.addWorkers("new")
 	w.now, w.stored.Step = w.now.Add(time.Hour), model.RotationWorkers
 	w.completes("a")
@@ -270,11 +270,11 @@ func TestUnreachableWorkersAreUnknown(t *testing.T) {
 func TestSupersededRotationLeavesNoClaim(t *testing.T) {
 	w := newWorkerWorld(t, model.Certificates)
 	w.addWorkers("a")
-	w.Expect(w.workers.Follow(w.ctx, w.s, nil, nil)).To(Succeed())
+	w.Expect(w.workers.Drive(w.ctx, w.s, nil, nil)).To(Succeed())
 	w.answers["a switch"] = ""
 	w.run()
 	w.Expect(w.machine("a").Annotations).To(HaveLen(2))
-	w.Expect(w.workers.Follow(w.ctx, w.s, nil, nil)).To(Succeed())
+	w.Expect(w.workers.Drive(w.ctx, w.s, nil, nil)).To(Succeed())
 	w.Expect(w.machine("a").Annotations).To(BeEmpty())
 }
 

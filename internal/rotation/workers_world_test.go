@@ -265,7 +265,7 @@ func (w *workerWorld) reconcile() (model.Fact[model.RotatingWorkers], error) {
 		w.stored = r
 		return w.After("save", nil)
 	}
-	if err := w.workers.Follow(w.ctx, w.s, &r, save); err != nil {
+	if err := w.workers.Drive(w.ctx, w.s, &r, save); err != nil {
 		return model.Fact[model.RotatingWorkers]{}, err
 	}
 	seen := w.workers.Observe(w.ctx, w.s, &r)

@@ -205,23 +205,23 @@ func inWorkers(op *record.Operation) bool {
 	return op.Rotating() != nil && op.Rotating().Step == model.RotationWorkers
 }
 
-// Follow does what a started rotation needs without a decision: it writes a lost annotation again, records the
-// confirmation of an outage, and continues the restart of a worker. Follow also closes the records of other rotations.
+// Continue does what a started rotation needs without the planner: it writes a lost annotation again, records the
+// confirmation of an outage, and drives the restart of a worker. Continue also closes the records of other rotations.
 // The current operation may be of any kind, or nil.
-func (w Writer) Follow(ctx context.Context, s *scope.Scope) error {
+func (w Writer) Continue(ctx context.Context, s *scope.Scope) error {
 	if s.Paused() {
 		return nil
 	}
-	return errors.Join(w.closeRecords(ctx, s), w.followStarted(ctx, s))
+	return errors.Join(w.closeRecords(ctx, s), w.continueStarted(ctx, s))
 }
 
-func (w Writer) followStarted(ctx context.Context, s *scope.Scope) error {
+func (w Writer) continueStarted(ctx context.Context, s *scope.Scope) error {
 	op := s.Operation
 	switch {
 	case op != nil && op.Supersedes != nil: // the rotation continues if the restore is canceled
 		return nil
 	case op.Rotating() == nil || op.Phase() != record.Started:
-		return w.Workers.Follow(ctx, s, nil, nil)
+		return w.Workers.Drive(ctx, s, nil, nil)
 	}
 	r := *op.Rotating()
 	err := w.announce(ctx, s)
@@ -234,7 +234,7 @@ func (w Writer) followStarted(ctx context.Context, s *scope.Scope) error {
 	if err != nil {
 		return err
 	}
-	return w.Workers.Follow(ctx, s, &r, func() error { return w.save(ctx, s, r) })
+	return w.Workers.Drive(ctx, s, &r, func() error { return w.save(ctx, s, r) })
 }
 
 // Refuse ends a rotation that has changed nothing. It writes the record first, because only the record contains the cause.

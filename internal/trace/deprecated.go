@@ -23,7 +23,7 @@ var (
 // took such an event for older than each of its limits.
 const longAgo = 24 * time.Hour
 
-// migration converts one record of versions 1 to 3. Keys changed within a version
+// migration converts one record, mostly of versions 1 to 3. Keys changed within a version
 // too, so each step applies to the keys that are there. Rule names and texts stay as
 // they were recorded.
 type migration struct {
@@ -34,13 +34,17 @@ type migration struct {
 	err    error
 }
 
-// convert returns the record with the keys and values of Version.
+// convert returns the record with the keys and values of the model.
 func (m *migration) convert(text []byte) ([]byte, error) {
 	var record object
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	if err := d.Decode(&record); err != nil {
 		return nil, err
+	}
+	readPurposes(record)
+	if m.version == Version {
+		return json.Marshal(record)
 	}
 	if snapshot := record.child("snapshot"); snapshot != nil {
 		m.observation(snapshot)

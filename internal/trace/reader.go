@@ -136,7 +136,7 @@ func (r *Reader) decode(text []byte) (DecisionRecord, error) {
 		return DecisionRecord{}, fmt.Errorf("the record is of version %d, but the key v of a decision trace is 1 or more", version.V)
 	case version.V > Version:
 		return DecisionRecord{}, fmt.Errorf("the record is of version %d, and only versions 1 to %d can be read: use a later release", version.V, Version)
-	case version.V < Version:
+	case version.V < Version, hasPurpose(text):
 		if text, err = r.last.convert(text); err != nil {
 			return DecisionRecord{}, err
 		}

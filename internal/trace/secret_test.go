@@ -101,7 +101,7 @@ func collect(t *testing.T, of reflect.Type, field string, found map[string]bool)
 	case reflect.Pointer:
 		collect(t, of.Elem(), field, found)
 	case reflect.Slice:
-		if of.Elem().Kind() == reflect.Uint8 {
+		if of.Elem().Kind() == reflect.Uint8 && of.Elem() != reflect.TypeFor[model.RestartPurpose]() {
 			t.Errorf("%s holds bytes", field)
 		}
 		collect(t, of.Elem(), field, found)
@@ -112,7 +112,7 @@ func collect(t *testing.T, of reflect.Type, field string, found map[string]bool)
 		if of != reflect.TypeFor[model.Action]() {
 			t.Errorf("%s may hold anything", field)
 		}
-	case reflect.Bool, reflect.Int, reflect.Int64, reflect.Uint64:
+	case reflect.Bool, reflect.Int, reflect.Int64, reflect.Uint8, reflect.Uint64:
 	default:
 		t.Errorf("%s is of the kind %s", field, of.Kind())
 	}

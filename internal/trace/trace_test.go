@@ -2,6 +2,7 @@ package trace_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,6 +44,8 @@ var action = rapid.Custom(func(t *rapid.T) model.Action {
 			field.SetUint(rapid.Uint64().Draw(t, "number"))
 		case reflect.Int:
 			field.SetInt(int64(rapid.Int().Draw(t, "number")))
+		case reflect.Uint8: // a purpose with a flag of its own; TestReleasedFormsOfPurposes has the others
+			field.SetUint(uint64(model.ForReboot))
 		case reflect.Bool:
 			field.SetBool(rapid.Bool().Draw(t, "truth"))
 		default:
@@ -62,12 +65,14 @@ func list[T any](element *rapid.Generator[T]) *rapid.Generator[any] {
 // later.
 var record = sync.OnceValue(func() *rapid.Generator[trace.DecisionRecord] {
 	types := map[reflect.Type]*rapid.Generator[any]{
-		reflect.TypeFor[time.Time]():             moment.AsAny(),
-		reflect.TypeFor[model.ConditionStatus](): rapid.SampledFrom([]model.ConditionStatus{model.ConditionUnknown, model.ConditionTrue, model.ConditionFalse}).AsAny(),
-		reflect.TypeFor[trace.State]():           rapid.SampledFrom([]trace.State{trace.None, trace.Done, trace.Refused, trace.Failed}).AsAny(),
-		reflect.TypeFor[model.Action]():          action.AsAny(),
-		reflect.TypeFor[[]string]():              list(rapid.String()),
-		reflect.TypeFor[[]model.Hook]():          list(rapid.Make[model.Hook]()),
+		reflect.TypeFor[time.Time]():              moment.AsAny(),
+		reflect.TypeFor[model.ConditionStatus]():  rapid.SampledFrom([]model.ConditionStatus{model.ConditionUnknown, model.ConditionTrue, model.ConditionFalse}).AsAny(),
+		reflect.TypeFor[trace.State]():            rapid.SampledFrom([]trace.State{trace.None, trace.Done, trace.Refused, trace.Failed}).AsAny(),
+		reflect.TypeFor[model.RestartPurpose]():   rapid.SampledFrom([]model.RestartPurpose{model.ForChange, model.ForReboot, model.ForRestore, model.ForRenewal}).AsAny(),
+		reflect.TypeFor[[]model.RestartPurpose](): rapid.SampledFrom([][]model.RestartPurpose{nil, {model.ForRotation}, {model.ForReboot}, {model.ForRotation, model.ForReboot}}).AsAny(),
+		reflect.TypeFor[model.Action]():           action.AsAny(),
+		reflect.TypeFor[[]string]():               list(rapid.String()),
+		reflect.TypeFor[[]model.Hook]():           list(rapid.Make[model.Hook]()),
 	}
 	config := rapid.MakeConfig{Types: types}
 	types[reflect.TypeFor[[]model.Blocker]()] = list(rapid.MakeCustom[model.Blocker](config))
@@ -81,6 +86,11 @@ var record = sync.OnceValue(func() *rapid.Generator[trace.DecisionRecord] {
 		r := made.Draw(t, "record")
 		r.ControlPlane = rapid.StringN(1, 20, -1).Draw(t, "control plane")
 		r.Unchanged, r.LastSeen, r.Lost = 0, time.Time{}, 0
+		for _, m := range r.Observation.Machines {
+			if c := m.Change; c != nil && c.Desired && m.IsDue(model.ForRotation) {
+				c.Purpose = cmp.Or(c.Purpose, model.ForRotation)
+			}
+		}
 		return r
 	})
 })

@@ -201,5 +201,5 @@ func (w *Writer) encode(r DecisionRecord, outcome bool) ([]byte, error) {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	err := e.Encode(line{V: Version, Revision: Revision, DecisionRecord: r})
-	return b.Bytes(), err
+	return []byte(releasedKeys.Replace(b.String())), err
 }

@@ -41,13 +41,13 @@ func (j *judge) ofAction() []concern {
 func (j *judge) ofRestarts() []concern {
 	var out []concern
 	for _, m := range j.s.Machines {
-		isDue := m.RestartDue || !m.UpToDate()
+		isDue := m.IsDue(model.ForRotation) || !m.UpToDate()
 		if !isDue || m.Deleting || j.isIdle() {
 			continue
 		}
 		c := newConcern(model.CauseFailing, plan.WaitForRestartedServer, "the restart of Machine "+m.Name+" has failed, and Drover tries again", model.RemedyRepairServer)
 		c.subject = "Restart/" + m.Name
-		if m.RestartDue && j.s.Rotation.Active() {
+		if m.IsDue(model.ForRotation) && j.s.Rotation.Active() {
 			c.subject += fmt.Sprintf("/%s/%d", j.s.Rotation.Name, j.s.Rotation.Round)
 		}
 		if restartIsRepeated(m) {
@@ -64,7 +64,7 @@ func restartIsRepeated(m model.Machine) bool {
 	if m.Change == nil {
 		return false
 	}
-	return m.Change.State == model.ChangeCanceled || (m.RestartDue && m.Change.Step == model.StepEnded)
+	return m.Change.State == model.ChangeCanceled || (m.IsDue(model.ForRotation) && m.Change.Step == model.StepEnded)
 }
 
 // NewServer follows the attempts to add a server. The retry count of a remediation can't do that: the count goes on

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/workload/nodetask"
@@ -14,7 +15,7 @@ import (
 // reboot returns a request that has been due for a time.
 func (n *node) reboot(request string, age time.Duration) hostchange.Change {
 	c := n.change(release)
-	return hostchange.Change{Service: c.Service, DataDir: c.DataDir, From: release, To: release, Reboot: hostchange.Reboot{Request: request, Age: age}}
+	return hostchange.Change{Service: c.Service, DataDir: c.DataDir, From: release, To: release, Purpose: model.ForReboot, Request: request, Age: age}
 }
 
 func TestTheUnitRebootsOnce(t *testing.T) {

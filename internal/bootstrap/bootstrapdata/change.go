@@ -13,6 +13,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
@@ -48,7 +49,8 @@ func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlp
 	if err != nil {
 		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%v", err).LookAgain()
 	}
-	change.RestoresOnFailure = t.IsServer() && desired.RestoresOnFailure(controlPlane) && to.Restart.Restore == ""
+	change.Purpose = to.Restart.Purpose(false)
+	change.RestoresOnFailure = t.IsServer() && desired.RestoresOnFailure(controlPlane) && change.Purpose == model.ForChange
 	return r.withRestart(ctx, t, change, to.Restart)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
@@ -43,13 +44,15 @@ func (r *Renderer) Restart(ctx context.Context, t *Target, node *corev1.Node, re
 		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 			"the data directory of RKE2 is unknown, because no RKE2Config names the directory and the Node has no annotation rke2.io/node-args: restart RKE2 on the host, or delete the Machine")
 	}
-	return r.withRestart(ctx, t, render.Restart(in), restart)
+	change := render.Restart(in)
+	change.Purpose = restart.Purpose(true)
+	return r.withRestart(ctx, t, change, restart)
 }
 
 // withRestart adds what the restart does beside the change. The age of a reboot's request is left to the caller.
 func (r *Renderer) withRestart(ctx context.Context, t *Target, change hostchange.Change, restart desired.Restart) (_ hostchange.Change, err error) {
-	change.Reboot.Request = restart.Reboot
-	if restart.Restore == "" {
+	change.Request = restart.Reboot
+	if change.Purpose != model.ForRestore {
 		change.Rotation, err = r.rotation(ctx, t, restart)
 		return change, err
 	}

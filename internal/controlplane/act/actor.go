@@ -159,7 +159,7 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 	case model.ReleaseSlot:
 		return a.releaseSlot(ctx, s, observed)
 	case model.PrepareWorker:
-		return refuseIfOutdated(a.Changer.PrepareWorker(ctx, s, act.Machine, act.Reboots))
+		return refuseIfOutdated(a.Changer.PrepareWorker(ctx, s, act.Machine, act.Purpose))
 	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
 		return a.change(ctx, s, action)
 	default:

@@ -19,10 +19,11 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// Follow updates the records of changes in place and of operations, in the API and in the scope. Follow
-// does nothing that needs a decision.
-func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
-	errs := []error{a.rotations().Follow(ctx, s), a.restores().KeepIdentity(ctx, s), a.Changer.FollowWorkers(ctx, s)}
+// Continue goes on with the work that earlier actions have begun, and updates its records in the API and in the scope.
+// Continue drains and restarts a worker that has begun, as the rules of package plan/worker decide. It begins no worker,
+// and restarts no server.
+func (a *Actor) Continue(ctx context.Context, s *scope.Scope) error {
+	errs := []error{a.rotations().Continue(ctx, s), a.restores().KeepIdentity(ctx, s), a.Changer.DriveWorkers(ctx, s)}
 	for _, name := range s.Names() {
 		before, _ := restart.RecordOf(s.Machines[name])
 		if s.Paused() || annotations.HasPaused(s.Machines[name]) {
@@ -43,28 +44,19 @@ func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 // change carries out an action of a change in place.
 func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action) error {
 	var subject *restart.Subject
-	states := func(onlyRenews bool) (from, to desired.State) {
-		from, to = restart.States(s, subject.Machine, a.Now())
-		if onlyRenews {
-			to = from
-			to.Restart.Certificates = true
-		}
-		return from, to
-	}
 	var err error
 	switch act := action.(type) {
 	case model.PrepareChange:
 		subject = restart.Server(s, act.Machine)
-		from, to := states(act.OnlyRenews)
-		if act.Reboots {
-			from, to = subject.StatesFor(restart.Reboot(s.ControlPlane), subject.Machine.Spec.Version)
-		} else if act.Restores {
-			from, to = subject.StatesFor(restart.Restore(s.Operation), restore.HostVersion(s))
+		release := subject.Machine.Spec.Version
+		if act.Purpose == model.ForRestore {
+			release = restore.HostVersion(s)
 		}
+		from, to := a.states(s, subject, act.Purpose, restart.Request(s, act.Purpose), release)
 		err = a.Changer.Prepare(ctx, subject, from, to)
 	case model.AnnounceRestart:
 		subject = restart.Server(s, act.Machine)
-		if prepared, _ := restart.RecordOf(subject.Machine); prepared.OnlyRestart || prepared.Restores() {
+		if prepared, _ := restart.RecordOf(subject.Machine); prepared.Purpose() != model.ForChange {
 			subject.Previous = comparison.PreviousOfNew(s, act.Machine, a.Now())
 		} else {
 			subject.Previous = comparison.Previous(s, act.Machine, a.Now())
@@ -76,10 +68,7 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 	case model.RestartServer:
 		subject = restart.Server(s, act.Machine)
 		prepared, _ := restart.RecordOf(subject.Machine)
-		_, to := states(prepared.OnlyRenews())
-		if prepared.Reboots() || prepared.Restores() {
-			_, to = subject.RecordedStates(prepared)
-		}
+		_, to := a.states(s, subject, prepared.Purpose(), prepared.Restart, prepared.Version)
 		err = a.Changer.Switch(ctx, subject, to)
 	case model.AllowRemediation:
 		subject = restart.Server(s, act.Machine)
@@ -95,6 +84,19 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 		s.Newer = append(s.Newer, subject.Config)
 	}
 	return refuseIfOutdated(err)
+}
+
+// states returns the states of a server before and after a restart. A change and a rotation follow from the scope alone.
+func (a *Actor) states(s *scope.Scope, subject *restart.Subject, p model.RestartPurpose, request desired.Restart, release string) (from, to desired.State) {
+	if p == model.ForRestore || p.ComesAfterChanges() {
+		return subject.StatesFor(request, release)
+	}
+	from, to = restart.States(s, subject.Machine, a.Now())
+	if p == model.ForRenewal {
+		to = from
+		to.Restart.Certificates = true
+	}
+	return from, to
 }
 
 // refuseIfOutdated returns a refusal for an error that the next observation explains.

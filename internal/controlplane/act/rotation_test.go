@@ -112,7 +112,7 @@ func TestSkippedOrCanceledSnapshotIsNotTakenLater(t *testing.T) {
 		f.Create(f.Management, snapshot)
 		if c.canceled {
 			f.Expect(f.Management.Delete(t.Context(), object)).To(Succeed())
-			f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+			f.Expect(f.actor.Continue(t.Context(), f.Scope())).To(Succeed())
 		} else {
 			f.once(to(model.RotationCall, 0))
 		}
@@ -134,7 +134,7 @@ func TestCrashWithinTheStartOfARotation(t *testing.T) {
 		f.Expect(f.Scope().Operation.Phase()).To(Equal(record.Verified))
 		f.Expect(f.Management.Delete(t.Context(), object)).To(Succeed())
 		f.Expect(f.Scope().Operation).To(BeNil())
-		f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+		f.Expect(f.actor.Continue(t.Context(), f.Scope())).To(Succeed())
 		f.Expect(f.Scope().ControlPlane.Annotations).NotTo(HaveKey(controlplanev1.RotationAnnotation))
 	}
 }
@@ -167,10 +167,10 @@ func TestRecordOfARotationThatDoesNotGoOnIsClosed(t *testing.T) {
 				object.UID, object.ResourceVersion, object.Spec.ClusterName = "another", "", cluster
 				f.Create(f.Management, object)
 			}
-			f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+			f.Expect(f.actor.Continue(t.Context(), f.Scope())).To(Succeed())
 			f.Expect(record.Rotations.Lookup(t.Context(), f.Management, client.ObjectKeyFromObject(object))).To(HaveField("Phase", want))
 			f.record(nil)
-			f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+			f.Expect(f.actor.Continue(t.Context(), f.Scope())).To(Succeed())
 			f.Expect(f.writes).To(BeEmpty())
 		})
 	}

@@ -31,7 +31,7 @@ func replacementReasons(cp *controlplanev1.RKE2ControlPlane, differences []desir
 	return out
 }
 
-// change returns the change in place of a Machine whose differences and RestartDue are already observed.
+// change returns the change in place of a Machine whose differences and Due are already observed.
 func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Change {
 	r, recorded := restart.RecordOf(m)
 	if !recorded {
@@ -40,18 +40,19 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 	from, to := restart.States(s, m, time.Time{}) // the digest does not depend on the time
 	// The end of a change writes the RKE2Config before the Machine, so a server may seem up-to-date in its last step.
 	isUnfinished := !seen.UpToDate() || r.Step == model.StepSwitch
-	needed := seen.RestartDue || (isUnfinished && len(seen.ReplacementReasons) == 0)
+	needed := seen.IsDue(model.ForRotation) || (isUnfinished && len(seen.ReplacementReasons) == 0)
 	isDesired := needed && r.LeadsTo(to, s.ControlPlane)
+	purpose := r.Purpose()
 	switch {
-	case r.Reboots():
+	case purpose == model.ForReboot:
 		isDesired = r.IsRequestedReboot(s.ControlPlane, m)
-	case r.Restores():
-		isDesired = r.Restart == restart.Restore(s.Operation) && (s.Operation.Phase() == record.Started || r.Version == restore.HostVersion(s))
+	case purpose == model.ForRestore:
+		isDesired = r.Restart == restart.Request(s, purpose) && (s.Operation.Phase() == record.Started || r.Version == restore.HostVersion(s))
+	case purpose == model.ForRotation && !isDesired, purpose == model.ForRenewal && !r.LeadsTo(from, s.ControlPlane):
+		purpose = model.ForChange
 	}
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
-		Desired: isDesired, Reboots: r.Reboots(), Restores: r.Restores(), RestoresOnFailure: r.RestoresOnFailure,
-		OnlyRenews:       r.OnlyRenews() && r.LeadsTo(from, s.ControlPlane),
-		SkipsRemediation: restart.SkipsRemediation(m),
+		Desired: isDesired, Purpose: purpose, RestoresOnFailure: r.RestoresOnFailure, SkipsRemediation: restart.SkipsRemediation(m),
 	}
 }

@@ -52,7 +52,7 @@ func TestRestartForARotationIsDesired(t *testing.T) {
 			s.Machines["m0"].Annotations[controlplanev1.ChangeAnnotation] = string(text)
 			c.edit(s)
 			m := observed(t, observer(w, &network{}), s).Machines[0]
-			g.Expect([]bool{m.RestartDue, m.Change.Desired}).To(Equal([]bool{c.due, c.desired}), "%s in step %s", name, step)
+			g.Expect([]bool{m.IsDue(model.ForRotation), m.Change.Desired}).To(Equal([]bool{c.due, c.desired}), "%s in step %s", name, step)
 		}
 	}
 }

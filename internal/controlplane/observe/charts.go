@@ -40,7 +40,7 @@ func isBetweenServers(observed *model.Observation) bool {
 	hasChange := func(m model.Machine) bool { return m.UpToDate() && !m.Deleting }
 	isPrepared := func(m model.Machine) bool {
 		hasPrepared := m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded
-		return hasPrepared && !m.RestartDue
+		return hasPrepared && !m.IsDue(model.ForRotation)
 	}
 	return slices.ContainsFunc(observed.Machines, hasChange) && slices.ContainsFunc(observed.Machines, isPrepared) &&
 		!slices.ContainsFunc(observed.Machines, model.Machine.Restarting)

@@ -66,7 +66,7 @@ func problems(cp *controlplanev1.RKE2ControlPlane, observed *model.Observation) 
 	mode := inPlaceMode(cp)
 	needsReplacement := func(m model.Machine) bool { return len(m.ReplacementReasons) > 0 }
 	fallsBackToReplacement := mode == model.InPlacePrefer && slices.ContainsFunc(observed.Machines, needsReplacement)
-	onlyReboots := observed.HasRebootDue() && !observed.HasOutdated()
+	onlyReboots := observed.HasRestartAfterChanges() && !observed.HasOutdated()
 	replaces := (mode == model.InPlaceNever && !onlyReboots) || fallsBackToReplacement
 	if replaces && cp.Spec.MaxSurgeOrDefault() == 0 && cp.Spec.ReplicasOrDefault() == 1 {
 		out = append(out, "maxSurge of the rollout strategy is 0, and the replacement of the only server would delete all data: "+

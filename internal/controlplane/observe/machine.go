@@ -73,8 +73,12 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 	hooks(m, &out)
 	deletion(m, &out)
 	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
-	out.RestartDue = restart.IsDue(s, m)
-	out.RebootDue = desired.IsRebootDue(s.ControlPlane, m, o.Now()) && !out.Deleting
+	if restart.IsDue(s, m) {
+		out.Due = append(out.Due, model.ForRotation)
+	}
+	if desired.IsRebootDue(s.ControlPlane, m, o.Now()) && !out.Deleting {
+		out.Due = append(out.Due, model.ForReboot)
+	}
 	out.Change = change(s, m, &out)
 	out.Irreversible = isIrreversible(s, out.RunningVersion())
 	for _, d := range compared.Differences {

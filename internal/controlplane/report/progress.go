@@ -62,7 +62,7 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 			reasons[reason] = append(reasons[reason], m.Name)
 		}
 	}
-	if outdated == 0 && r.Observation.HasRebootDue() && !r.Observation.ControlPlane.Deleting {
+	if outdated == 0 && r.Observation.HasRestartAfterChanges() && !r.Observation.ControlPlane.Deleting {
 		return yes(kind, controlplanev1.RollingOutReason, withHeld(r.reboots(), held))
 	}
 	// The Cluster shows this condition, and a tool that waits for the Cluster must see the last health check.

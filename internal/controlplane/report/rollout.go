@@ -17,8 +17,6 @@ const (
 	maxReasons = 32
 )
 
-const rebootReason = "the host has to reboot (rollout.rebootAfter)"
-
 // rollout lists the servers that are to be changed or replaced, and the reasons, even if
 // the rollout is blocked. Nil if there is nothing to report.
 func (r reporter) rollout() *controlplanev1.RolloutStatus {
@@ -26,8 +24,10 @@ func (r reporter) rollout() *controlplanev1.RolloutStatus {
 	for _, name := range r.pending() {
 		m, ok := r.Observation.MachineByName(name)
 		reasons := m.Outdated
-		if m.RebootDue {
-			reasons = append(slices.Clone(reasons), rebootReason)
+		for _, p := range m.Due {
+			if p.ComesAfterChanges() {
+				reasons = append(slices.Clone(reasons), p.Traits().Reason)
+			}
 		}
 		if !ok || len(reasons) == 0 || len(out.Pending) == maxPending {
 			continue
@@ -89,7 +89,7 @@ func (r reporter) nextTime() time.Time {
 func (r reporter) reboots() string {
 	servers := 0
 	for _, m := range r.Observation.Machines {
-		if m.RebootDue {
+		if m.IsDue(model.ForReboot) {
 			servers++
 		}
 	}

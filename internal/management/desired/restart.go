@@ -1,10 +1,12 @@
 package desired
 
 import (
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // Restart is what a restart of RKE2 does beside a change of the spec. A Restart contains no secrets.
+// It is part of stored records and of digests, so it has no field for its Purpose.
 type Restart struct {
 	// Mark identifies the round of a rotation, as in controlplanev1.RotatedAnnotation. Mark is empty in a rollout.
 	Mark string `json:"mark,omitzero"`
@@ -20,16 +22,29 @@ type Restart struct {
 	Snapshot string `json:"snapshot,omitzero"`
 }
 
+// Purpose returns why the node restarts. onlyRestarts is the result of OnlyRestarts.
+func (r Restart) Purpose(onlyRestarts bool) model.RestartPurpose {
+	switch {
+	case r.Mark != "":
+		return model.ForRotation
+	case r.Reboot != "":
+		return model.ForReboot
+	case r.Restore != "":
+		return model.ForRestore
+	case onlyRestarts:
+		return model.ForRenewal
+	default:
+		return model.ForChange
+	}
+}
+
 // OnlyRestarts reports whether RKE2 restarts with the release and the configuration that the node has.
 func OnlyRestarts(from, to State) bool {
-	if to.Restart.Mark != "" || to.Restart.Reboot != "" {
-		return true
-	}
-	if to.Restart.Restore != "" {
-		return from.Version == to.Version
+	if to.Restart.isRequested() {
+		return from.Version == to.Version // only a restore may name another release
 	}
 	return to.Restart.Certificates && from.Digest() == to.Digest()
 }
 
 // isRequested reports whether the restart has a request of its own, which the spec of the node does not describe.
-func (r Restart) isRequested() bool { return r.Mark != "" || r.Reboot != "" || r.Restore != "" }
+func (r Restart) isRequested() bool { return !r.Purpose(false).Traits().FollowsSpec }

@@ -13,7 +13,7 @@ var afterSwitch = Rules{
 		Name: "repeat_failed_rotation",
 		Why: "Only a restart that succeeds shows that other workers are safe. " +
 			"The marks stay, or a MachineHealthCheck could replace one failed worker after the other.",
-		when: func(f *Facts) bool { return f.Cause == Rotation && HasFailed(f.Attempt.State) },
+		when: func(f *Facts) bool { return f.Purpose == model.ForRotation && HasFailed(f.Attempt.State) },
 		decide: func(f *Facts) Decision {
 			// A Rival does not count: that update waits for the marks of this rotation. The new attempt gives way to the
 			// update, and other workers then restart although only the recovery of this Node speaks for that.
@@ -36,7 +36,7 @@ var afterSwitch = Rules{
 		when: func(f *Facts) bool { return f.at(model.StepSwitch, model.ChangeCanceled) },
 		decide: func(f *Facts) Decision {
 			switch {
-			case f.Cause == Rotation:
+			case f.Purpose == model.ForRotation:
 				return giveUp(f) // other workers go first
 			case f.Attempt.For >= RetryTime || f.isUndesired():
 				return Decision{Step: Drop}
@@ -64,7 +64,8 @@ var afterSwitch = Rules{
 		Why:  "Until you withdraw the request or leave out the worker, a host that does not return stops all further reboots.",
 		when: func(f *Facts) bool {
 			isLost := f.at(model.StepSwitch, model.ChangeRunning) && f.Attempt.Overdue
-			return f.Cause == Rollout && isLost && f.Update.Superseded
+			isRollout := f.Purpose != model.ForChange && f.Purpose != model.ForRotation
+			return isRollout && isLost && f.Update.Superseded
 		},
 		decide: do(ForgetHost),
 	},
@@ -74,7 +75,7 @@ var afterSwitch = Rules{
 		when: func(f *Facts) bool {
 			overdue := f.Attempt.Step == model.StepSwitch && f.Attempt.Overdue
 			lost := overdue || f.at(model.StepSwitch, model.ChangeFailed)
-			return f.Cause == Update && f.Marked && lost
+			return f.Purpose == model.ForChange && f.Marked && lost
 		},
 		decide: do(AllowRemediation),
 	},

@@ -6,41 +6,30 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// Cause is why a worker restarts.
-type Cause uint8
-
-// The causes.
-const (
-	// Update is a change in place that Cluster API has requested. The record is on the Machine.
-	Update Cause = iota
-	// Rotation is a restart for an RKE2Rotation. The record is in that of the rotation, because a Node may have no Machine.
-	Rotation
-	// Rollout is a reboot or a renewal of certificates that the control plane asks for. The record is on the Machine.
-	Rollout
-)
-
 // Facts are what the next step of one worker depends on. Each text is a reason for a message, and is empty if the fact
 // does not hold. No rule reads the words.
 type Facts struct {
-	Cause Cause
+	// Purpose is ForChange for an update that Cluster API has requested. A rotation keeps the attempt in its own record,
+	// because a Node may have no Machine. Each other purpose belongs to a rollout of the control plane.
+	Purpose model.RestartPurpose
 	// Attempt is the recorded restart, with an empty Step for none. A rotation differs in two steps: StepPrepare has no
 	// State until the task is started, and in StepAnnounce the host may already restart.
 	Attempt model.Change
 	// Followed is true if the previous step of this pass was Follow, so the State of the attempt is current.
 	Followed bool
-	// Marked is true if the Machine has the marks of this cause, which keep MachineHealthChecks away.
+	// Marked is true if the Machine has the marks of this purpose, which keep MachineHealthChecks away.
 	Marked bool
 
 	// Frozen is why the Machine must not be written.
 	Frozen string
-	// Rival is why the host belongs to another cause.
+	// Rival is why the host belongs to another purpose.
 	Rival string
 	// Unfit is why the host must not restart now.
 	Unfit string
 	// Unproven is what the Node lacks after the restart.
 	Unproven string
 
-	// Update is empty for a Rotation, and Rotation for the other causes. For a Rollout, the control plane stands for the
+	// Update is empty for a rotation, and Rotation for the other purposes. For a rollout, the control plane stands for the
 	// MachineDeployment, and the mode is Require.
 	Update   UpdateFacts
 	Rotation RotationFacts
@@ -82,7 +71,7 @@ func (f *Facts) isUndesired() bool {
 	u := f.Update
 	needless := !f.Attempt.Desired || u.HasSpec || u.Superseded
 	forbidden := u.Problem != "" || u.Mode == model.InPlaceNever
-	return f.Cause != Rotation && (needless || forbidden)
+	return f.Purpose != model.ForRotation && (needless || forbidden)
 }
 
 // mayPrepare reports whether the next step of an update is its preparation, which does not affect the worker.

@@ -21,7 +21,7 @@ var always = Rules{
 		Why:  "A paused Machine may be moving to another management cluster, and a deleted Machine belongs to the Machine controller.",
 		when: func(f *Facts) bool { return f.Frozen != "" },
 		decide: func(f *Facts) Decision {
-			if f.Cause == Rotation && f.Attempt.Step == model.StepPrepare {
+			if f.Purpose == model.ForRotation && f.Attempt.Step == model.StepPrepare {
 				return Decision{Step: Drop} // other workers go first, and the marks stay until the pause ends
 			}
 			return wait(Pause, f.Frozen)
@@ -46,7 +46,7 @@ var gates = Rules{
 	{
 		Name:   "complete_update",
 		Why:    "Cluster API moves no Machine whose update has not ended, also if the MachineDeployment is set back.",
-		when:   func(f *Facts) bool { return f.Cause == Update && (f.Update.HasSpec || f.Update.Superseded) },
+		when:   func(f *Facts) bool { return f.Purpose == model.ForChange && (f.Update.HasSpec || f.Update.Superseded) },
 		decide: do(Complete),
 	},
 	{
@@ -72,7 +72,7 @@ var gates = Rules{
 	{
 		Name:   "replace_in_mode_never",
 		Why:    "Cluster API remembers for 24 hours that a change in place is possible, also if the mode changes.",
-		when:   func(f *Facts) bool { return f.Cause == Update && f.Update.Mode == model.InPlaceNever },
+		when:   func(f *Facts) bool { return f.Purpose == model.ForChange && f.Update.Mode == model.InPlaceNever },
 		decide: func(*Facts) Decision { return Decision{Step: Replace, Message: "the mode is Never"} },
 	},
 	{
@@ -114,9 +114,9 @@ var gates = Rules{
 // hold waits without a cordon, and without keeping MachineHealthChecks away.
 func hold(f *Facts, blocker Blocker, why string) Decision {
 	switch step := f.Attempt.Step; {
-	case f.Cause == Rotation && step == model.StepAnnounce:
+	case f.Purpose == model.ForRotation && step == model.StepAnnounce:
 		return Decision{Step: AskHost} // the restart itself may be the reason
-	case f.Cause != Update && step == model.StepPrepare, step == model.StepAnnounce, step == model.StepDrain:
+	case f.Purpose != model.ForChange && step == model.StepPrepare, step == model.StepAnnounce, step == model.StepDrain:
 		return Decision{Step: Drop}
 	default:
 		return wait(blocker, why)

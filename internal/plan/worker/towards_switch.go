@@ -11,7 +11,7 @@ var towardsSwitch = Rules{
 	{
 		Name:   "offer_worker_to_planner",
 		Why:    "Only the planner begins a restart for a rotation or a rollout, so that one worker restarts at a time.",
-		when:   func(f *Facts) bool { return f.Cause != Update && f.Attempt.Step == "" },
+		when:   func(f *Facts) bool { return f.Purpose != model.ForChange && f.Attempt.Step == "" },
 		decide: do(Offer),
 	},
 	{
@@ -25,7 +25,7 @@ var towardsSwitch = Rules{
 		Why:  "A rotation has one record for all workers, so one blocked host would delay the others.",
 		when: func(f *Facts) bool {
 			late := f.at(model.StepPrepare, model.ChangeRunning) && f.Followed && f.Attempt.For >= PrepareTime
-			return f.Cause == Rotation && (late || f.Attempt.State == model.ChangeBlocked)
+			return f.Purpose == model.ForRotation && (late || f.Attempt.State == model.ChangeBlocked)
 		},
 		decide: func(f *Facts) Decision {
 			return Decision{Step: GiveUp, Message: cmp.Or(f.Attempt.Message, "the host has not ended the preparation in time")}

@@ -22,7 +22,7 @@ const (
 // Step is what Drover does next.
 type Step string
 
-// The steps of all causes.
+// The steps of all purposes.
 const (
 	// Wait does nothing.
 	Wait Step = "Wait"
@@ -86,7 +86,7 @@ const (
 	Pause Blocker = "Pause"
 	// Window is a closed maintenance window.
 	Window Blocker = "Window"
-	// Rival is the other cause of restarts.
+	// Rival is a restart for another purpose.
 	Rival Blocker = "Rival"
 	// Spec is a spec that the host can't get. Only the user ends this wait.
 	Spec Blocker = "Spec"

@@ -7,9 +7,9 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-func attempt(c Cause, step model.ChangeStep, state model.ChangeState) Facts {
-	f := Facts{Cause: c, Followed: true, Attempt: model.Change{Step: step, State: state, Desired: true}}
-	if c == Update {
+func attempt(c model.RestartPurpose, step model.ChangeStep, state model.ChangeState) Facts {
+	f := Facts{Purpose: c, Followed: true, Attempt: model.Change{Step: step, State: state, Desired: true}}
+	if c == model.ForChange {
 		f.Update.Mode = model.InPlaceRequire
 	}
 	return f
@@ -17,9 +17,9 @@ func attempt(c Cause, step model.ChangeStep, state model.ChangeState) Facts {
 
 // The explorer has no clock.
 func TestTimeouts(t *testing.T) {
-	blockedAgain := attempt(Update, model.StepPrepare, model.ChangeBlocked)
+	blockedAgain := attempt(model.ForChange, model.StepPrepare, model.ChangeBlocked)
 	blockedAgain.Attempt.Retries = 2
-	recovered := attempt(Rotation, model.StepSwitch, model.ChangeFailed)
+	recovered := attempt(model.ForRotation, model.StepSwitch, model.ChangeFailed)
 	recovered.Rotation.FitFor = 5 * time.Minute
 	recovering := recovered
 	recovering.Rotation.FitFor--
@@ -28,11 +28,11 @@ func TestTimeouts(t *testing.T) {
 		after time.Duration
 		want  Step
 	}{
-		{attempt(Update, model.StepPrepare, model.ChangeBlocked), 2 * time.Minute, Prepare},
+		{attempt(model.ForChange, model.StepPrepare, model.ChangeBlocked), 2 * time.Minute, Prepare},
 		{blockedAgain, 8 * time.Minute, Prepare},
-		{attempt(Update, model.StepSwitch, model.ChangeCanceled), 2 * time.Minute, Drop},
-		{attempt(Update, model.StepPrepare, model.ChangeRunning), time.Hour, Wait},
-		{attempt(Rotation, model.StepPrepare, model.ChangeRunning), 3 * time.Minute, GiveUp},
+		{attempt(model.ForChange, model.StepSwitch, model.ChangeCanceled), 2 * time.Minute, Drop},
+		{attempt(model.ForChange, model.StepPrepare, model.ChangeRunning), time.Hour, Wait},
+		{attempt(model.ForRotation, model.StepPrepare, model.ChangeRunning), 3 * time.Minute, GiveUp},
 		{recovered, 5 * time.Minute, Repeat},
 		{recovering, time.Hour, Wait},
 	} {
@@ -47,7 +47,7 @@ func TestTimeouts(t *testing.T) {
 
 func TestUnknownStepRestartsNothing(t *testing.T) {
 	want := Decision{Step: Wait, Message: `the record of the restart is invalid: step "Reboot", state "Succeeded"`}
-	for _, c := range []Cause{Update, Rotation} {
+	for _, c := range []model.RestartPurpose{model.ForChange, model.ForRotation} {
 		if got := Next(attempt(c, "Reboot", model.ChangeSucceeded)); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}

@@ -32,9 +32,10 @@ type Change struct {
 	Message string `json:"message,omitzero"`
 	// Overdue is true if the restart has lasted longer than a working host needs.
 	Overdue bool `json:"overdue,omitzero"`
-	// Reboots is true if the host reboots, and Restores if the host restores a snapshot.
-	Reboots  bool `json:"reboots,omitzero"`
-	Restores bool `json:"restores,omitzero"`
+	// Purpose is why the server restarts. Reboots and Restores are its released keys, and are only for the output.
+	Purpose  model.RestartPurpose `json:"-"`
+	Reboots  bool                 `json:"reboots,omitzero"`
+	Restores bool                 `json:"restores,omitzero"`
 }
 
 // NotInPlace is an outdated server that can't be changed in place, although the mode asks for that.
@@ -61,8 +62,8 @@ func changes(s model.Observation) []Change {
 	var out []Change
 	for _, m := range machines {
 		c := Change{Machine: m.Name, Step: m.Change.Step, State: m.Change.State, Version: m.Change.Version, Message: m.Change.Message, Overdue: m.Change.Overdue}
-		c.Reboots = m.Change.Reboots
-		c.Restores = m.Change.Restores
+		c.Purpose = m.Change.Purpose
+		c.Reboots, c.Restores = c.Purpose == model.ForReboot, c.Purpose == model.ForRestore
 		if m.Change.For != 0 {
 			c.Since = s.Now.Add(-m.Change.For)
 		}
@@ -131,7 +132,7 @@ func failedChanges(s model.Observation, d model.Decision) []BlockingObject {
 func (e Explanation) writeChanges(p *page) {
 	heading := headInPlace
 	rotates := e.Rotation != nil && e.Rotation.Step != model.RotationPending
-	if rotates || slices.ContainsFunc(e.Changes, func(c Change) bool { return c.Reboots || c.Restores }) {
+	if rotates || slices.ContainsFunc(e.Changes, func(c Change) bool { return c.Purpose == model.ForRestore || c.Purpose.ComesAfterChanges() }) {
 		heading = headRestarts
 	}
 	line := func(format string, args ...any) {
@@ -143,7 +144,7 @@ func (e Explanation) writeChanges(p *page) {
 			line("and %d more", len(e.Changes)-i)
 			break
 		}
-		line("Machine %s, step %s: %s%s", c.Machine, c.Step, c.text(), since(c.Since, e.Now))
+		line("Machine %s, step %s: %s%s", c.Machine, c.Step, c.Meaning(), since(c.Since, e.Now))
 		if c.Message != "" && !slices.ContainsFunc(e.Waits, func(w Wait) bool { return strings.HasSuffix(w.Message, c.Message) }) {
 			line("%s", cut(c.Message, 2*mostDetail))
 		}
@@ -161,8 +162,8 @@ func (e Explanation) writeChanges(p *page) {
 	line("not possible for %s: %s", strings.Join(names, ", "), cut(strings.Join(slices.Compact(reasons), "; "), 2*mostDetail))
 }
 
-// text returns what the state means in the step.
-func (c Change) text() string {
+// Meaning returns what the state means in the step, for example "pods are being evicted".
+func (c Change) Meaning() string {
 	what := "the state is " + string(c.State) // of a later release
 	switch done := c.State == model.ChangeSucceeded; {
 	case c.State == model.ChangeReverted:
@@ -171,8 +172,8 @@ func (c Change) text() string {
 		what = "blocked, nothing has changed"
 	case c.State == model.ChangeCanceled:
 		what = "canceled, nothing has changed"
-	case c.State == model.ChangeFailed && c.Reboots:
-		what = "the reboot has failed"
+	case c.State == model.ChangeFailed && c.Purpose.ComesAfterChanges():
+		what = c.Purpose.Traits().Subject + " has failed"
 	case c.State == model.ChangeFailed:
 		what = "failed, the host keeps the change"
 	case c.Step == model.StepPrepare && done:
@@ -190,19 +191,7 @@ func (c Change) text() string {
 	case c.Step == model.StepSwitch && c.Overdue:
 		what = "the result is overdue"
 	case c.Step == model.StepSwitch:
-		what = c.work()
+		what = c.Purpose.Traits().Work
 	}
 	return what
-}
-
-// work returns what the host does in the step Switch.
-func (c Change) work() string {
-	switch {
-	case c.Reboots:
-		return "the host reboots"
-	case c.Restores:
-		return "the host replaces the data"
-	default:
-		return "RKE2 restarts"
-	}
 }

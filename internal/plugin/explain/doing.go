@@ -56,7 +56,7 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 // rebootsHosts reports whether reboots are the current work: they come after all changes of the servers.
 func rebootsHosts(s model.Observation, d model.Decision, n Servers) bool {
 	hasAllServers := n.Rollout == 0 && n.Leaving == 0 && n.Current == n.Desired
-	return hasAllServers && s.HasRebootDue() && d.Rule != plan.RenewWorkerCertificates
+	return hasAllServers && s.HasRestartAfterChanges() && d.Rule != plan.RenewWorkerCertificates
 }
 
 // withoutChange describes a control plane for which the planner has nothing to do.

@@ -159,7 +159,7 @@ func (e Explanation) step() string {
 	case e.obstacle != "" && e.cause() == model.CauseDrain:
 		return "a drain waits for " + e.obstacle
 	case e.cause() == model.CauseWork && switching >= 0:
-		return e.Changes[switching].work()
+		return e.Changes[switching].Purpose.Traits().Work
 	default:
 		return steps[e.cause()]
 	}

@@ -9,6 +9,3 @@ import (
 func ReportedStep(m model.Machine, waits []model.Wait) plan.Step {
 	return stepOf(m, model.Decision{Waits: waits})
 }
-
-// Meaning returns what the state means in the step, for example "pods are being evicted".
-func (c Change) Meaning() string { return c.text() }

@@ -12,7 +12,7 @@ import (
 func TestHeadlineNamesReboots(t *testing.T) {
 	g := NewWithT(t)
 	server := healthy(3).at("cp-b", model.StepSwitch, model.ChangeRunning, time.Minute, "")
-	server.machine("cp-b").RebootDue, server.machine("cp-b").Change.Reboots = true, true
+	server.machine("cp-b").Due, server.machine("cp-b").Change.Purpose = []model.RestartPurpose{model.ForReboot}, model.ForReboot
 	e := explained(server)
 	g.Expect(e.Doing).To(Equal("rebooting hosts"))
 	g.Expect(e.step()).To(Equal("the host reboots"))

@@ -39,7 +39,7 @@ func rotation(in Input) *Rotation {
 	out.Rounds = len(r.Calls)
 	out.HoldsRollout = slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() && !m.Deleting })
 	for _, m := range s.Machines {
-		if m.RestartDue && r.Step == model.RotationRestart && in.Limited == "" {
+		if m.IsDue(model.ForRotation) && r.Step == model.RotationRestart && in.Limited == "" {
 			out.Due = append(out.Due, m.Name)
 		}
 	}

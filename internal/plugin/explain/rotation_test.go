@@ -18,7 +18,7 @@ func rotates(n int, what model.RotationSubject, step model.RotationStep, calls .
 	for i := range in.Observation.Machines {
 		m := &in.Observation.Machines[i]
 		if step != model.RotationPending && step != model.RotationWorkers {
-			m.RestartDue = true
+			m.Due = []model.RestartPurpose{model.ForRotation}
 			in.at(m.Name, model.StepPrepare, model.ChangeSucceeded, time.Minute, "")
 		}
 	}
@@ -36,7 +36,7 @@ var rotationSituations = map[string]func() *Input{
 		in := rotates(3, model.EncryptionKeys, model.RotationRestart, model.AddKey, model.UseKey, model.Reencrypt).at("cp-c", model.StepSwitch, model.ChangeRunning, 20*time.Second, "")
 		in.Observation.Rotation.Round = 1
 		m := in.machine("cp-b")
-		m.RestartDue, m.Change = false, nil
+		m.Due, m.Change = nil, nil
 		in.outdate("cp-a", "cp-b", "cp-c")
 		return in
 	},

@@ -12,10 +12,8 @@ import (
 type history struct {
 	// prepared is true once a change has replaced the change of the Observation.
 	prepared bool
-	// rotates is true if the last prepared change is the restart for a rotation.
-	rotates bool
-	// reboots is true if the last change is a reboot, and restores if it is a restore.
-	reboots, restores bool
+	// purpose is that of the last change.
+	purpose model.RestartPurpose
 	// version is the release after the last applied change, empty if no change was applied.
 	version string
 	// deleted is why Drover has deleted the Machine.
@@ -31,24 +29,22 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 	switch a := a.(type) {
 	case model.PrepareChange:
 		h.prepared = !rotates
-		h.rotates = rotates
-		h.reboots = a.Reboots
-		h.restores = a.Restores
+		h.purpose = a.Purpose
 	case model.DeleteMachine:
 		h.deleted = a.Why
 	case model.EndChange:
 		if a.Outcome != model.Applied {
 			break
 		}
-		if c := was.Change; c != nil && !h.prepared && !h.rotates {
-			h.reboots, h.restores = c.Reboots, c.Restores
+		if c := was.Change; c != nil && !h.prepared && h.purpose != model.ForRotation {
+			h.purpose = c.Purpose
 		}
-		if h.reboots {
+		if h.purpose == model.ForReboot {
 			f.out.Totals.Rebooted++
 		} else if rotates {
 			f.out.Totals.RotationRestarts++
 		}
-		if rotates || h.reboots || h.restores {
+		if rotates || !h.purpose.Traits().FollowsSpec {
 			break
 		}
 		if h.version == "" {
@@ -79,7 +75,7 @@ func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
 		m.ReplacementReasons = was.ReplacementReasons
 	}
 	switch c := m.Change; {
-	case c == nil, h.rotates, h.reboots, h.restores:
+	case c == nil, !h.purpose.Traits().FollowsSpec:
 	case h.prepared:
 		c.NeedsDrain = version.ChangesMinor(m.Version, f.first.ControlPlane.Version)
 	default:

@@ -190,7 +190,7 @@ func TestChangeRepairsAnUnhealthyServer(t *testing.T) {
 func TestRebootWithWorkers(t *testing.T) {
 	s := fleet(3, 1, false)
 	for i := range s.Machines {
-		s.Machines[i].RebootDue = true
+		s.Machines[i].Due = []model.RestartPurpose{model.ForReboot}
 	}
 	s.WorkerRestarts.Reboots = model.WorkerQueue{Left: 2, Next: "worker"}
 	f, err := Make(s)

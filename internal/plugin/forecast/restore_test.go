@@ -52,9 +52,9 @@ func TestForecastOfTheStartOfARestore(t *testing.T) {
 func TestRestoreOnTheHostRestartsOnce(t *testing.T) {
 	for name, c := range map[string]*model.Change{
 		"not begun": nil,
-		"prepared":  {Step: model.StepPrepare, State: model.ChangeSucceeded, Desired: true, Restores: true},
-		"running":   {Step: model.StepSwitch, State: model.ChangeRunning, Desired: true, Restores: true},
-		"restored":  {Step: model.StepSwitch, State: model.ChangeSucceeded, Desired: true, Restores: true},
+		"prepared":  {Step: model.StepPrepare, State: model.ChangeSucceeded, Desired: true, Purpose: model.ForRestore},
+		"running":   {Step: model.StepSwitch, State: model.ChangeRunning, Desired: true, Purpose: model.ForRestore},
+		"restored":  {Step: model.StepSwitch, State: model.ChangeSucceeded, Desired: true, Purpose: model.ForRestore},
 	} {
 		s := fleet(1, 1, false)
 		s.ControlPlane.InPlace = model.InPlacePrefer

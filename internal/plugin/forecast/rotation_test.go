@@ -27,7 +27,7 @@ func running(what model.RotationSubject, step model.RotationStep, round int, cal
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		if step != model.RotationWorkers {
-			m.RestartDue, m.Change = true, &model.Change{Step: model.StepPrepare, State: model.ChangeSucceeded, Version: m.Version, Desired: true}
+			m.Due, m.Change = []model.RestartPurpose{model.ForRotation}, &model.Change{Step: model.StepPrepare, State: model.ChangeSucceeded, Version: m.Version, Desired: true}
 		}
 	}
 	return s

@@ -119,7 +119,7 @@ func TestPlanShowsRebootsThatWait(t *testing.T) {
 			t.Errorf("%s: a later reboot is missing:\n%s", name, o.Text())
 		}
 		v.Observation.Machines = slices.Clone(v.Observation.Machines)
-		v.Observation.Machines[0].RebootDue = true
+		v.Observation.Machines[0].Due = []model.RestartPurpose{model.ForReboot}
 		v.Observation.ControlPlane.RolloutHeld = "freeze"
 		if o, _ := planOf(v); !strings.Contains(o.Text(), "Hold: freeze") {
 			t.Errorf("%s: the hold is missing:\n%s", name, o.Text())

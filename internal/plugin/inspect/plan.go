@@ -144,7 +144,7 @@ func (o *Outlook) addGates(v *Seen) {
 	s, cp := &v.Observation, v.scope.ControlPlane
 	o.checksUnread = forecast.ChecksUnread(*s)
 	o.Scheduled = fleet.Scheduled(cp, s.Now)
-	if s.HasRebootDue() || slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
+	if s.HasRestartAfterChanges() || slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
 		o.Hold = s.ControlPlane.RolloutHeld
 	}
 	isInWave := cp.Status.Wave != nil && !desired.IsUnlimited(cp)

@@ -114,7 +114,7 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 func changing(r restart.ChangeRecord) *progress {
 	steps := []model.ChangeStep{model.StepPrepare, model.StepAnnounce, model.StepDrain, model.StepSwitch}
 	activity := "Changing in place"
-	if r.Restart.Mark != "" {
+	if r.Purpose() == model.ForRotation {
 		activity = "Restarting for a rotation"
 	}
 	return &progress{

@@ -5,11 +5,14 @@ package hostchange
 import (
 	"time"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/release"
 )
 
 // Change is the difference between two rendered configurations of one node. A Change contains secrets.
 type Change struct {
+	// Purpose is why the node restarts.
+	Purpose model.RestartPurpose
 	// Service is "server" or "agent".
 	Service string
 	// DataDir is the directory of RKE2's state.
@@ -34,19 +37,13 @@ type Change struct {
 	// RestoresOnFailure lets a server go back from a change that is not Reversible: the host restores its previous files
 	// and its local snapshot. The server must be the only one.
 	RestoresOnFailure bool
-	// Snapshot is the path of a snapshot on the host whose data the only server gets, empty for none. Rotation.Token is
+	// Snapshot is for ForRestore: the path of a snapshot on the host whose data the only server gets. Rotation.Token is
 	// then the token that opens the snapshot. If RKE2 is not healthy afterwards, the host goes back to its present data.
 	Snapshot string
-	// Reboot makes the host reboot instead of restarting RKE2. Such a Change has no other part.
-	Reboot Reboot
-}
-
-// Reboot is a request for a reboot. The zero value requests none.
-type Reboot struct {
-	// Request identifies the request. A host reboots at most once for each.
+	// Request and Age are for ForReboot, which has no other part. A host reboots at most once for each Request, and not if
+	// it has been up for less than the Age of the request.
 	Request string
-	// Age is how long ago the request became due. A host that has been up for a shorter time does not reboot.
-	Age time.Duration
+	Age     time.Duration
 }
 
 // Rotation is the part of a rotation that a host does. The zero value rotates nothing.

@@ -130,7 +130,7 @@ func (u *update) frozen() string {
 // Facts implements restart.Worker.
 func (u *update) Facts() engine.Facts {
 	w := u.w
-	f := engine.Facts{Cause: engine.Update, Frozen: u.frozen(), Marked: restart.SkipsRemediation(w.machine)}
+	f := engine.Facts{Purpose: model.ForChange, Frozen: u.frozen(), Marked: restart.SkipsRemediation(w.machine)}
 	if f.Frozen != "" {
 		return f
 	}

@@ -46,7 +46,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 		return true, "" // nor the workers
 	}
 	if c.Verb == PrepareChange && r.Observed {
-		w.Servers[on].RebootDue = c.Purpose == ForReboot // nor the request for a reboot
+		w.Servers[on].RebootDue = c.Purpose == model.ForReboot // nor the request for a reboot
 	}
 	out := w.carryOut(c, on, to)
 	if !out.done {

@@ -1,5 +1,7 @@
 package environment
 
+import "github.com/drover-project/drover/internal/model"
+
 // Mode is whether outdated servers are changed in place.
 type Mode uint8
 
@@ -32,21 +34,17 @@ const (
 	Ended
 )
 
-// Purpose is what a restart does.
-type Purpose uint8
+// isRequested reports whether the Record is a reboot or a restore, which do not depend on the spec of the server.
+// The model asks no model.Traits, so that a mistake in that table shows.
+func (s *Server) isRequested() bool { return s.Purpose != model.ForChange }
 
-// The purposes.
-const (
-	// ForChange brings the spec or a rotation to the host.
-	ForChange Purpose = iota
-	// ForChangeOrRollback is ForChange with a host that restores its snapshot after a failure.
-	ForChangeOrRollback
-	ForReboot
-	ForRestore
-)
-
-// isRequested reports whether the restart does not depend on the spec of the server.
-func (p Purpose) isRequested() bool { return p == ForReboot || p == ForRestore }
+// recorded returns the Purpose of a Server. RestartDue shows a rotation, and the model takes a renewal for a change.
+func recorded(p model.RestartPurpose) model.RestartPurpose {
+	if p == model.ForRotation || p == model.ForRenewal {
+		return model.ForChange
+	}
+	return p
+}
 
 // Task is how far the host is with a restart. Drover does not see the Task.
 type Task uint8
@@ -70,7 +68,8 @@ const (
 
 // forgetRecord clears what ends with the Record.
 func (s *Server) forgetRecord() {
-	s.Purpose = ForChange
+	s.Purpose = model.ForChange
+	s.RestoresOnFailure = false
 	s.Undesired = false
 	s.Overdue = false
 	s.RemediationAllowed = false

@@ -14,10 +14,10 @@ func (w *World) change(c Choice, on int) outcome {
 		s.Record = Preparing
 		s.Purpose = c.Purpose
 		s.OtherDefect = w.Defect
-		if s.RestartDue || c.Purpose.isRequested() {
+		if s.RestartDue || s.isRequested() {
 			s.OtherDefect = s.Defect
 		} else if w.RestoreOnFailure && w.Replicas == 1 {
-			s.Purpose = ForChangeOrRollback
+			s.RestoresOnFailure = true
 		}
 	case c.Verb == AnnounceRestart && record != NoRecord && record < Announced:
 		out.breach = w.gateBreach(on)
@@ -31,7 +31,7 @@ func (w *World) change(c Choice, on int) outcome {
 		s.Task = TaskPending
 	case c.Verb == AllowRemediation && record.restarting():
 		s.RemediationAllowed = true
-		if s.Purpose == ForReboot {
+		if s.Purpose == model.ForReboot {
 			out.breach = replacedForReboot
 		}
 	case c.Verb == EndChange && record != NoRecord:
@@ -69,8 +69,8 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		s.Record = Ended
 		s.Overdue = false
 		s.RemediationAllowed = false
-	case s.Purpose.isRequested():
-		s.RebootDue = s.RebootDue && (s.Purpose != ForReboot || !succeeded)
+	case s.isRequested():
+		s.RebootDue = s.RebootDue && (s.Purpose != model.ForReboot || !succeeded)
 	case how == model.Applied && s.restartsForRotation():
 		s.RestartDue = repeats
 	case how == model.Applied:
@@ -91,9 +91,9 @@ func (w *World) gateBreach(on int) string {
 	isAllowed := w.InPlace != Never && !w.Held
 	isDesiredInPlace := !s.Undesired && s.Machine == Staying && !s.NeedsReplacement
 	switch {
-	case s.Purpose == ForReboot:
+	case s.Purpose == model.ForReboot:
 		return w.rebootGateBreach(s)
-	case s.Purpose == ForRestore:
+	case s.Purpose == model.ForRestore:
 		return w.hostRestoreBreach(s)
 	case s.RestartDue:
 		return w.rotationGateBreach(s)
@@ -145,9 +145,9 @@ func (w *World) restartBreach(on int) string {
 		return "I26: a restart costs the quorum"
 	case staying > 1 && s.Node == Ready && s.Excluded != Settled:
 		return "I14: a server restarts before load balancers have removed it"
-	case s.Purpose == ForReboot && s.Record != Evicted:
+	case s.Purpose == model.ForReboot && s.Record != Evicted:
 		return "I41: a host reboots before the drain"
-	case w.MinorChange && s.Record != Evicted && !s.RestartDue && s.Purpose != ForRestore:
+	case w.MinorChange && s.Record != Evicted && !s.RestartDue && s.Purpose != model.ForRestore:
 		return "I27: the minor version changes before the drain"
 	case machines > 1 && s.Leader && w.response(s) == Responds:
 		return "I5: the leader restarts without a move of the leadership"
@@ -202,7 +202,7 @@ func (w *World) replacedBreach(deleted Server) string {
 	if w.WholeDeleted || deleted.Host == Deleted {
 		return ""
 	}
-	if deleted.Record.switched() && deleted.Purpose == ForReboot {
+	if deleted.Record.switched() && deleted.Purpose == model.ForReboot {
 		return replacedForReboot
 	}
 	if deleted.Record.switched() && !deleted.Overdue {

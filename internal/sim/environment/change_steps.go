@@ -1,5 +1,7 @@
 package environment
 
+import "github.com/drover-project/drover/internal/model"
+
 // changeSteps appends the steps of a change in place: the work of the host, and what
 // Drover reads of that work. A task runs and reports only through a healthy kubelet.
 func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
@@ -59,7 +61,7 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 		unhealthy := !works || s.ComponentFailed
 		final := w.cannotRevert(s)
 		// Restored data may be the cause of a failure that a World does not contain.
-		if r.Observed || s.Purpose == ForRestore || (unhealthy && !final) {
+		if r.Observed || s.Purpose == model.ForRestore || (unhealthy && !final) {
 			out = add(out, HostReverts, n)
 		}
 		if r.Observed || (unhealthy && final) {
@@ -72,14 +74,8 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 
 // cannotRevert reports whether a host keeps its new state after a failure. No host reverts a rotation or a reboot.
 func (w *World) cannotRevert(s Server) bool {
-	switch s.Purpose {
-	case ForReboot:
-		return true
-	case ForRestore, ForChangeOrRollback:
-		return false
-	default:
-		return w.MinorChange || s.RestartDue
-	}
+	goesBack := s.Purpose == model.ForRestore || s.RestoresOnFailure
+	return !goesBack && (s.Purpose == model.ForReboot || w.MinorChange || s.RestartDue)
 }
 
 // changeFaults appends what may go wrong with a change. A replay has no limit for these faults.

@@ -34,7 +34,12 @@ func (v *View) change(s *Server, m *model.Machine) {
 	if s.NeedsReplacement && v.InPlace != Never {
 		m.ReplacementReasons = replacementReason
 	}
-	m.RebootDue = s.RebootDue
+	if s.RestartDue {
+		m.Due = append(m.Due, model.ForRotation)
+	}
+	if s.RebootDue {
+		m.Due = append(m.Due, model.ForReboot)
+	}
 	record := s.Record
 	if record == NoRecord {
 		return
@@ -42,16 +47,16 @@ func (v *View) change(s *Server, m *model.Machine) {
 	c := records[record]
 	c.Desired = !s.Undesired && !s.NeedsReplacement
 	c.NeedsDrain = v.MinorChange
-	if s.restartsForRotation() {
+	c.RestoresOnFailure = s.RestoresOnFailure
+	switch {
+	case s.isRequested():
+		c.Purpose = s.Purpose
+		c.Desired = !s.Undesired && (s.Purpose == model.ForRestore || s.RebootDue)
+		c.NeedsDrain = s.Purpose == model.ForReboot
+	case s.restartsForRotation():
+		c.Purpose = model.ForRotation
 		c.Desired = true
 		c.NeedsDrain = false
-	}
-	c.Reboots = s.Purpose == ForReboot
-	c.Restores = s.Purpose == ForRestore
-	c.RestoresOnFailure = s.Purpose == ForChangeOrRollback
-	if s.Purpose.isRequested() {
-		c.Desired = !s.Undesired && (c.Restores || s.RebootDue)
-		c.NeedsDrain = c.Reboots
 	}
 	c.Overdue = s.Overdue && record.switched()
 	c.SkipsRemediation = s.skipsRemediation()
@@ -66,7 +71,8 @@ func (v *View) change(s *Server, m *model.Machine) {
 // addChange adds what the Observation shows of a change in place.
 func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 	out.NeedsReplacement = len(m.ReplacementReasons) > 0
-	out.RebootDue = m.RebootDue
+	out.RestartDue = m.IsDue(model.ForRotation)
+	out.RebootDue = m.IsDue(model.ForReboot)
 	c := m.Change
 	if c == nil {
 		return
@@ -77,11 +83,12 @@ func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 			out.Record = ChangeState(record)
 		}
 	}
-	out.Purpose = purposeOf(*c)
+	out.Purpose = recorded(c.Purpose)
+	out.RestoresOnFailure = c.RestoresOnFailure && !out.isRequested()
 	out.Undesired = !c.Desired
 	out.Overdue = c.Overdue
 	out.RemediationAllowed = m.Restarting() && !c.SkipsRemediation
-	o.View.MinorChange = o.View.MinorChange || (c.NeedsDrain && !c.Reboots)
+	o.View.MinorChange = o.View.MinorChange || (c.NeedsDrain && c.Purpose != model.ForReboot)
 }
 
 // assumeTask sets the earliest Task that fits the Record.

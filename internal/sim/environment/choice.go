@@ -72,7 +72,7 @@ type Choice struct {
 	// Precondition is for RemoveMember.
 	Precondition model.Precondition
 	// Purpose is for PrepareChange and PrepareWorker.
-	Purpose Purpose
+	Purpose model.RestartPurpose
 	// Outcome is for EndChange.
 	Outcome model.Outcome
 	// Step and Round are for AdvanceRotation.
@@ -131,9 +131,9 @@ func InstructionOf(a model.Action) Instruction { //nolint:funlen // a table
 	case model.AllowJoins:
 		return Instruction{Choice: Choice{Verb: AllowJoins}}
 	case model.PrepareChange:
-		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: purposeOf(model.Change{Reboots: a.Reboots, Restores: a.Restores})}, machine: a.Machine}
+		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: recorded(a.Purpose)}, machine: a.Machine}
 	case model.PrepareWorker:
-		return Instruction{Choice: Choice{Verb: PrepareWorker, Purpose: purposeOf(model.Change{Reboots: a.Reboots})}}
+		return Instruction{Choice: Choice{Verb: PrepareWorker, Purpose: a.Purpose}}
 	case model.AnnounceRestart:
 		return Instruction{Choice: Choice{Verb: AnnounceRestart}, machine: a.Machine}
 	case model.DrainNode:

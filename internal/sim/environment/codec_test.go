@@ -13,6 +13,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
 // eachBit calls check once for each bit of each field of v, with only that bit set. The
@@ -162,7 +164,7 @@ func TestEveryConstantFitsItsWidth(t *testing.T) {
 	}
 	config := types.Config{IgnoreFuncBodies: true, Error: func(error) {}} // enumerations need no imports
 	pkg, _ := config.Check("environment", set, files, nil)
-	largest := map[string]uint64{"bool": 1, "uint8": 255}
+	largest := map[string]uint64{"bool": 1, "uint8": 255, "model.RestartPurpose": uint64(model.ForRestore)} // see recorded
 	for _, name := range pkg.Scope().Names() {
 		c, ok := pkg.Scope().Lookup(name).(*types.Const)
 		isCount := strings.HasPrefix(strings.ToLower(name), "num")

@@ -171,7 +171,7 @@ func (s *Server) suffer(k Kind) {
 		s.ComponentFailed = true
 	case SpecMatchesAgain:
 		s.Outdated = false
-		s.Undesired = s.Undesired || !s.Purpose.isRequested()
+		s.Undesired = s.Undesired || !s.isRequested()
 	case DrainResumes:
 		s.Phase = Draining
 	case LeaderLost:

@@ -7,37 +7,39 @@ import (
 	"math/bits"
 	"reflect"
 	"unsafe"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
 // widths is the number of bits for each type of field in a World or a View. A field of a new type needs a
 // row. Nothing limits the sum: a packed state has as many words as its fields need.
 var widths = map[reflect.Type]int{
-	reflect.TypeFor[bool]():          1,
-	reflect.TypeFor[uint8]():         8,
-	reflect.TypeFor[CallProgress]():  3,
-	reflect.TypeFor[Defect]():        3,
-	reflect.TypeFor[Exclusion]():     2,
-	reflect.TypeFor[PreviousNode]():  2,
-	reflect.TypeFor[Generation]():    2,
-	reflect.TypeFor[HostState]():     3,
-	reflect.TypeFor[MachineState]():  2,
-	reflect.TypeFor[MemberState]():   2,
-	reflect.TypeFor[Mode]():          2,
-	reflect.TypeFor[NodeState]():     2,
-	reflect.TypeFor[OperationKind](): 1,
-	reflect.TypeFor[Purpose]():       2,
-	reflect.TypeFor[DueWorker]():     3,
-	reflect.TypeFor[Phase]():         3,
-	reflect.TypeFor[ChangeState]():   4,
-	reflect.TypeFor[RemovalState]():  2,
-	reflect.TypeFor[Response]():      2,
-	reflect.TypeFor[RotationStep]():  3,
-	reflect.TypeFor[SnapshotState](): 2,
-	reflect.TypeFor[Stage]():         2,
-	reflect.TypeFor[Subject]():       3,
-	reflect.TypeFor[Survivors]():     2,
-	reflect.TypeFor[Task]():          3,
-	reflect.TypeFor[WorkerState]():   2,
+	reflect.TypeFor[bool]():                 1,
+	reflect.TypeFor[uint8]():                8,
+	reflect.TypeFor[CallProgress]():         3,
+	reflect.TypeFor[Defect]():               3,
+	reflect.TypeFor[Exclusion]():            2,
+	reflect.TypeFor[PreviousNode]():         2,
+	reflect.TypeFor[Generation]():           2,
+	reflect.TypeFor[HostState]():            3,
+	reflect.TypeFor[MachineState]():         2,
+	reflect.TypeFor[MemberState]():          2,
+	reflect.TypeFor[Mode]():                 2,
+	reflect.TypeFor[NodeState]():            2,
+	reflect.TypeFor[OperationKind]():        1,
+	reflect.TypeFor[model.RestartPurpose](): 2,
+	reflect.TypeFor[DueWorker]():            3,
+	reflect.TypeFor[Phase]():                3,
+	reflect.TypeFor[ChangeState]():          4,
+	reflect.TypeFor[RemovalState]():         2,
+	reflect.TypeFor[Response]():             2,
+	reflect.TypeFor[RotationStep]():         3,
+	reflect.TypeFor[SnapshotState]():        2,
+	reflect.TypeFor[Stage]():                2,
+	reflect.TypeFor[Subject]():              3,
+	reflect.TypeFor[Survivors]():            2,
+	reflect.TypeFor[Task]():                 3,
+	reflect.TypeFor[WorkerState]():          2,
 }
 
 const (

@@ -101,7 +101,7 @@ func (w *World) revertSpec() {
 	w.Defect = NoDefect
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		keepsSpec := s.RestartDue || s.Purpose.isRequested()
+		keepsSpec := s.RestartDue || s.isRequested()
 		if s.Record != NoRecord && !keepsSpec {
 			s.Undesired = true
 		}

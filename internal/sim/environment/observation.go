@@ -222,7 +222,6 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 	m.Irreversible = v.isIrreversible(s)
 	m.Superseded = s.Superseded
 	m.DrainSkipped = s.DrainSkipped
-	m.RestartDue = s.RestartDue
 	if s.ComponentFailed && s.NodeRef && !v.WorkloadUnknown {
 		m.Components = failedScheduler
 	}

@@ -153,7 +153,6 @@ func (o *ObservedState) machine(s *model.Observation, m *model.Machine) VisibleS
 	out.UnreachableLong = m.UnreachableFor >= model.FailureAfter
 	out.NodeRef = m.NodeName != ""
 	out.Inherited = m.InheritedNode != ""
-	out.RestartDue = m.RestartDue
 	out.Called = s.Rotation != nil && s.Rotation.Attempt.Machine == m.Name
 	o.addChange(&out, m)
 	_, listed := s.MemberOf(m.Name)

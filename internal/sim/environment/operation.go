@@ -129,7 +129,7 @@ func (w *World) operate(v Verb) outcome {
 // normalizeOperation also removes the remains of an operation that is over.
 func (w *World) normalizeOperation() {
 	for i := range w.Servers {
-		if s := &w.Servers[i]; s.Purpose == ForRestore && !w.Operation.OnHost {
+		if s := &w.Servers[i]; s.Purpose == model.ForRestore && !w.Operation.OnHost {
 			s.Undesired = true
 		}
 	}

@@ -53,9 +53,9 @@ func dueWorkerSteps(out []Step, w *World) []Step {
 }
 
 // prepareWorker begins the restart of the worker, and checks I41.
-func (w *World) prepareWorker(purpose Purpose) outcome {
+func (w *World) prepareWorker(purpose model.RestartPurpose) outcome {
 	awaits := WorkerAwaitsRenewal
-	if purpose == ForReboot {
+	if purpose == model.ForReboot {
 		awaits = WorkerAwaitsReboot
 	}
 	v := Look(w)
@@ -66,11 +66,11 @@ func (w *World) prepareWorker(purpose Purpose) outcome {
 		out.breach = "I41: a worker restarts without a cause, or twice"
 	case w.Held, w.Schedule.WindowClosed, w.Operation.active(), w.Rotation.active():
 		out.breach = "I41: a worker restarts during a hold, a closed window or an operation"
-	case purpose == ForReboot && serverIsDue:
+	case purpose == model.ForReboot && serverIsDue:
 		out.breach = "I41: a worker reboots before the servers"
-	case purpose == ForReboot && w.Schedule.lacking():
+	case purpose == model.ForReboot && w.Schedule.lacking():
 		out.breach = withoutWindowOrSlot
-	case purpose == ForReboot && v.steady():
+	case purpose == model.ForReboot && v.steady():
 		out.breach = v.gatesBreach(PrepareWorker)
 	}
 	w.Worker = awaits + 1
@@ -97,7 +97,7 @@ const replacedForReboot = "I41: a host that has not returned from its reboot is 
 
 // isLostInReboot reports whether an operator has been asked to repair a host or to delete its Machine, and can't repair the host.
 func (s *Server) isLostInReboot() bool {
-	hasRebooted := s.Purpose == ForReboot && s.Record.switched() && s.Machine == Staying
+	hasRebooted := s.Purpose == model.ForReboot && s.Record.switched() && s.Machine == Staying
 	return hasRebooted && (s.Overdue || s.Record == SwitchFailed) && (s.needsRepair() || s.Node == NoNode || !s.Listed())
 }
 
@@ -122,16 +122,3 @@ func (w *World) awaitsQuorumForReboot() bool {
 
 // awaitsRollout reports whether a rollout has yet to change a server or to reboot its host.
 func (s *Server) awaitsRollout() bool { return s.Outdated || s.RebootDue }
-
-func purposeOf(c model.Change) Purpose {
-	switch {
-	case c.Reboots:
-		return ForReboot
-	case c.Restores:
-		return ForRestore
-	case c.RestoresOnFailure:
-		return ForChangeOrRollback
-	default:
-		return ForChange
-	}
-}

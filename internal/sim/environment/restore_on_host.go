@@ -1,5 +1,7 @@
 package environment
 
+import "github.com/drover-project/drover/internal/model"
+
 // The restore of a cluster without a bucket. It deletes no server, and is a restart with the Purpose ForRestore.
 
 // isSingle reports whether one server is the whole control plane.
@@ -12,7 +14,7 @@ func (w *World) isSingle() bool {
 // restoringServer returns the server whose restart belongs to the current restore, the zero Server for none.
 func (w *World) restoringServer() Server {
 	for _, s := range &w.Servers {
-		if s.Purpose == ForRestore && !s.Undesired {
+		if s.Purpose == model.ForRestore && !s.Undesired {
 			return s
 		}
 	}
@@ -40,7 +42,7 @@ func (w *World) hostRestoreBreach(s Server) string {
 
 // resetBreach checks the restart of a host that resets etcd, or may do so.
 func (w *World) resetBreach(s Server) string {
-	if (s.Purpose == ForRestore || s.Purpose == ForChangeOrRollback) && !w.isSingle() {
+	if (s.Purpose == model.ForRestore || s.RestoresOnFailure) && !w.isSingle() {
 		return "I42: a host may restore a snapshot beside another server"
 	}
 	return ""

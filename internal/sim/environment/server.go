@@ -1,5 +1,7 @@
 package environment
 
+import "github.com/drover-project/drover/internal/model"
+
 // Server is one server with its Machine, host, Node and etcd member. The zero
 // Server does not exist. A server without a Machine exists as long as a member
 // remains.
@@ -93,8 +95,10 @@ type Server struct {
 	// state before the switch, and the previous state afterwards.
 	OtherDefect Defect
 
-	// Purpose is what the Record is for.
-	Purpose Purpose
+	// Purpose is what the Record is for, as recorded returns it.
+	Purpose model.RestartPurpose
+	// RestoresOnFailure: the host restores its snapshot if the change fails.
+	RestoresOnFailure bool
 	// RebootDue: a user has requested a reboot, and the host has not booted since.
 	RebootDue bool
 	// RestartDue: the server has to restart in this round of a rotation. A Record of such a

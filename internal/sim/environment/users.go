@@ -109,7 +109,7 @@ func (w *World) outdateAll() {
 	for i := range w.Servers {
 		if w.Servers[i].Machine != NoMachine {
 			w.Servers[i].Outdated = true
-			if s := &w.Servers[i]; s.Record != NoRecord && !s.RestartDue && !s.Purpose.isRequested() {
+			if s := &w.Servers[i]; s.Record != NoRecord && !s.RestartDue && !s.isRequested() {
 				w.Servers[i].Undesired = true
 			}
 			w.Servers[i].MatchedSpec = false

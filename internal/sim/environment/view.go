@@ -51,6 +51,7 @@ func (s *Server) copyDerived(from *Server) {
 	s.Overdue = from.Overdue
 	s.RemediationAllowed = from.RemediationAllowed
 	s.Purpose = from.Purpose
+	s.RestoresOnFailure = from.RestoresOnFailure
 	s.RebootDue = from.RebootDue
 	s.RestartDue = from.RestartDue
 	s.Called = from.Called

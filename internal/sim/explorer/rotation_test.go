@@ -97,7 +97,7 @@ func withoutLeader(round int) Planner {
 	return misled(func(s *model.Observation, r *model.Rotation) {
 		for i := range s.Machines {
 			if member, _ := s.MemberOf(s.Machines[i].Name); member.Leader && r.Round == round && r.Step == model.RotationRestart {
-				s.Machines[i].RestartDue = false
+				s.Machines[i].Due = nil
 			}
 		}
 	})
@@ -137,7 +137,7 @@ func TestMistakesInRotationAreFound(t *testing.T) {
 			decide: misled(func(s *model.Observation, _ *model.Rotation) {
 				for i := range s.Machines {
 					if m := &s.Machines[i]; m.Change != nil && m.Change.Step == model.StepEnded {
-						m.RestartDue, m.Change = false, nil
+						m.Due, m.Change = nil, nil
 					}
 				}
 			}),

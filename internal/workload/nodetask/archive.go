@@ -17,6 +17,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
@@ -92,7 +93,7 @@ func validate(t Task) error {
 		return Refused{fmt.Sprintf("%q or %q is not a release of RKE2", c.From, c.To)}
 	case badPath(c.DataDir):
 		return Refused{fmt.Sprintf("the data directory %q is not absolute, or has a control character", c.DataDir)}
-	case c.Snapshot != "" && badPath(c.Snapshot):
+	case c.Purpose == model.ForRestore && badPath(c.Snapshot):
 		return Refused{fmt.Sprintf("the path %q of the snapshot is not absolute, or has a control character", c.Snapshot)}
 	case control(c.Source.ArtifactURL),
 		slices.ContainsFunc(c.Source.Environment, func(v string) bool { return control(v) || !variablePattern.MatchString(v) }):
@@ -135,12 +136,12 @@ func contents(t Task) map[string]string {
 			files[name] = ""
 		}
 	}
-	if c.Snapshot != "" {
+	if c.Purpose == model.ForRestore {
 		files["snapshot"] = c.Snapshot
 	}
-	if c.Reboot.Request != "" {
-		files["reboot"] = c.Reboot.Request
-		files["reboot-age"] = strconv.Itoa(int(c.Reboot.Age.Seconds()))
+	if c.Purpose == model.ForReboot {
+		files["reboot"] = c.Request
+		files["reboot-age"] = strconv.Itoa(int(c.Age.Seconds()))
 	}
 	maps.Copy(files, rotationFiles(c))
 	maps.Copy(files, demandFiles(c.Demands))

@@ -8,6 +8,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
@@ -46,7 +47,7 @@ func newDataHost(t *testing.T, snapshot string) *fakeHost {
 
 func (h *fakeHost) restore() hostchange.Change {
 	c := h.change(hostchange.Rotation{})
-	c.Snapshot = h.root + snapshotFile
+	c.Purpose, c.Snapshot = model.ForRestore, h.root+snapshotFile
 	return c
 }
 

@@ -4,13 +4,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // reboot returns a request of an age. The host has been up for 100 seconds.
 func (h *fakeHost) reboot(request string, age time.Duration) hostchange.Change {
 	c := h.change(hostchange.Rotation{})
-	c.Reboot = hostchange.Reboot{Request: request, Age: age}
+	c.Purpose, c.Request, c.Age = model.ForReboot, request, age
 	return c
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/test/support/need"
 )
@@ -117,13 +118,13 @@ func TestEachRuleIsNeeded(t *testing.T) {
 func TestOrderOfWritesIsNeeded(t *testing.T) {
 	for _, c := range []struct {
 		run      string
-		cause    worker.Cause
+		cause    model.RestartPurpose
 		step     worker.Step
 		violates Invariant
 	}{
-		{"patch", worker.Update, worker.Switch, RecordsAreTrue},
-		{"patch", worker.Update, worker.Accept, RecordsAreTrue},
-		{"minor", worker.Update, worker.GiveUp, NoMarkLeft},
+		{"patch", model.ForChange, worker.Switch, RecordsAreTrue},
+		{"patch", model.ForChange, worker.Accept, RecordsAreTrue},
+		{"minor", model.ForChange, worker.GiveUp, NoMarkLeft},
 	} {
 		all := procedures[c.cause]
 		writes := all[slices.IndexFunc(all, func(p procedure) bool { return p.step == c.step })].writes

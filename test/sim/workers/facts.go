@@ -15,15 +15,15 @@ func reason(holds bool, text string) string {
 }
 
 // facts returns what a pass knows.
-func (w *world) facts(c worker.Cause) worker.Facts {
+func (w *world) facts(c model.RestartPurpose) worker.Facts {
 	p := &w.passes[c]
 	f := p.seen.rotationFacts()
 	f.Rotation.Stale = p.stale
-	if c == worker.Update {
+	if c == model.ForChange {
 		f = p.seen.updateFacts()
 		f.Attempt.NeedsDrain = w.minor
 		if w.reboots {
-			f.Cause = worker.Rollout
+			f.Purpose = model.ForReboot
 			f.Marked = f.Marked && (f.Attempt.Step != "" || f.Rival == "")
 		}
 	}
@@ -48,7 +48,7 @@ func (o *objects) needsReplacement() bool {
 func (o *objects) updateFacts() worker.Facts {
 	m := o.machine
 	f := worker.Facts{
-		Cause: worker.Update, Attempt: records[m.record], Marked: m.skip == updateSkip,
+		Purpose: model.ForChange, Attempt: records[m.record], Marked: m.skip == updateSkip,
 		Frozen:   reason(m.paused || m.deleting || !m.exists, "the Machine is paused or deleted"),
 		Rival:    reason(m.claimed, "a rotation restarts the worker"),
 		Unfit:    reason(o.waitsForServers() || !o.node.ready || (o.node.spec != o.recorded && !o.reboots), "the worker is not fit"),
@@ -68,7 +68,7 @@ func (o *objects) rotationFacts() worker.Facts {
 	m := o.machine
 	updates := m.record != none || (m.updating && !o.waitsForServers() && !o.reboots)
 	f := worker.Facts{
-		Cause: worker.Rotation, Attempt: records[o.restart], Marked: m.claimed,
+		Purpose: model.ForRotation, Attempt: records[o.restart], Marked: m.claimed,
 		Frozen:   reason(m.paused, "the Machine is paused"),
 		Rival:    reason(updates && !m.deleting, "the Machine has a change in place"),
 		Unfit:    reason(m.deleting || o.paused || !o.node.ready || o.node.cordoned, "the worker is not fit"),

@@ -1,6 +1,8 @@
 package workers
 
-import "github.com/drover-project/drover/internal/plan/worker"
+import (
+	"github.com/drover-project/drover/internal/model"
+)
 
 // host adds the moves of the host and its kubelet.
 func (x *expansion) host() {
@@ -34,7 +36,7 @@ func (x *expansion) host() {
 }
 
 // runPod does what nodetask/sh/entry.sh does.
-func (x *expansion) runPod(c worker.Cause) {
+func (x *expansion) runPod(c model.RestartPurpose) {
 	enter := func(s stage) func(*world) {
 		return func(w *world) { w.tasks[c].stage = s }
 	}
@@ -45,7 +47,7 @@ func (x *expansion) runPod(c worker.Cause) {
 		x.event(idle, "the host prepares the change", endPreparation(c, prepared))
 		x.fault(idle, "the preparation fails", endPreparation(c, blocked))
 		// The preparation of an update may download for a long time, and only the host limits that time.
-		x.fault(c == worker.Rotation, "the preparation hangs", func(w *world) { w.tasks[c].hangs = true })
+		x.fault(c == model.ForRotation, "the preparation hangs", func(w *world) { w.tasks[c].hangs = true })
 	case t.pod == preparePod:
 		x.event(true, "the host repeats its answer", func(w *world) { w.tasks[c].answer = min(t.stage, prepared) })
 	case t.pod == switchPod && t.stage == prepared:
@@ -63,7 +65,7 @@ func (x *expansion) runPod(c worker.Cause) {
 }
 
 // endPreparation also closes the task of the other cause: a host keeps one prepared change.
-func endPreparation(c worker.Cause, result stage) func(*world) {
+func endPreparation(c model.RestartPurpose, result stage) func(*world) {
 	return func(w *world) {
 		if other := &w.tasks[1-c]; other.stage == prepared {
 			other.stage = canceled
@@ -86,12 +88,12 @@ func endRestart(result stage) func(*world) {
 }
 
 // store applies the result of a restart to the host.
-func (w *world) store(c worker.Cause, result stage) {
+func (w *world) store(c model.RestartPurpose, result stage) {
 	w.tasks[c].stage = result
 	switch {
-	case c == worker.Rotation && result == succeeded:
+	case c == model.ForRotation && result == succeeded:
 		w.host.renewed = true
-	case c == worker.Update && (result == succeeded || result == failed):
+	case c == model.ForChange && (result == succeeded || result == failed):
 		w.host.spec = w.tasks[c].target
 	}
 }

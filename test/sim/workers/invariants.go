@@ -36,22 +36,22 @@ func (x *expansion) inspect() {
 		return
 	}
 	isGivenUp := w.reboots && w.waived // such a host has gone down, and does not reboot again
-	if w.minor && w.tasks[worker.Update].stage == switching && !isGivenUp {
+	if w.minor && w.tasks[model.ForChange].stage == switching && !isGivenUp {
 		x.expect(DrainedBeforeRestart, w.empty && w.node.cordoned)
 	}
 	if w.host.restarting && !w.waived {
 		x.expect(RemediationHeldOff, !m.exists || m.skip != noSkip)
 		// A host lets a second task wait. Only a preparation that has lost its record may rely on that.
-		recorded := [...]bool{worker.Update: m.record != none, worker.Rotation: w.restart != none}
+		recorded := [...]bool{model.ForChange: m.record != none, model.ForRotation: w.restart != none}
 		for c, t := range w.tasks {
 			begins := t.pod == switchPod || (t.pod == preparePod && recorded[c])
 			x.expect(OneRestartAtATime, !begins || t.stage >= switching)
 		}
-		if w.tasks[worker.Rotation].stage == switching {
+		if w.tasks[model.ForRotation].stage == switching {
 			x.expect(NextWorkerWaits, w.restart != none)
 		}
 	}
-	if w.tasks[worker.Update].stage == switching {
+	if w.tasks[model.ForChange].stage == switching {
 		x.expect(NextWorkerWaits, m.updating || isGivenUp)
 	}
 	if m.record.step() != model.StepSwitch {
@@ -64,7 +64,7 @@ func (x *expansion) inspect() {
 func (x *expansion) judge(a actor, d worker.Decision) {
 	o := &a.seen
 	m := o.machine
-	update := a.cause == worker.Update
+	update := a.cause == model.ForChange
 	if m.paused {
 		x.expect(PauseIsRespected, d.Step == worker.Wait || (!update && d.Step == worker.Drop))
 	}
@@ -107,8 +107,8 @@ func (o *objects) hasNeedlessSkip() bool {
 
 func (o *objects) isOutdated() bool { return o.desired == o.machine.spec && o.recorded != o.desired }
 
-func (o *objects) asksForRestart(c worker.Cause) bool {
-	if c == worker.Rotation {
+func (o *objects) asksForRestart(c model.RestartPurpose) bool {
+	if c == model.ForRotation {
 		return o.rotating && !o.node.needsNoRestart()
 	}
 	possible := o.mode != never && !o.needsReplacement() && !o.waitsForServers()
@@ -122,7 +122,7 @@ func (x *expansion) judgeWait(a actor, d worker.Decision) {
 	if d.Blocker == worker.Progress && !a.stale {
 		x.expect(WaitNamesBlocker, records[now].State == model.ChangeRunning)
 	}
-	if a.cause == worker.Rotation || m.paused || m.deleting || !m.exists {
+	if a.cause == model.ForRotation || m.paused || m.deleting || !m.exists {
 		return
 	}
 	x.expect(SettingBackEndsUpdate, a.seen.desired == m.spec || (now == switching && (!a.seen.reboots || !a.late)))

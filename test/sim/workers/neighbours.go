@@ -2,7 +2,6 @@ package workers
 
 import (
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/plan/worker"
 )
 
 // controllers adds the moves of Cluster API, and of the other parts of Drover.
@@ -11,7 +10,7 @@ func (x *expansion) controllers() {
 	m := now.machine
 	movable := m.exists && !m.updating && !m.deleting && !m.paused
 	needsUpdate := m.spec != now.desired || now.recorded != m.spec
-	hasLostReboot := now.reboots && m.skip == updateSkip && !m.claimed // see restart.FollowWorkers
+	hasLostReboot := now.reboots && m.skip == updateSkip && !m.claimed // see restart.DriveWorkers
 	x.event(movable && (needsUpdate || hasLostReboot), "the Machine is marked for an update", func(w *world) {
 		w.machine.spec = w.desired
 		w.machine.updating = true
@@ -24,7 +23,7 @@ func (x *expansion) controllers() {
 	})
 	x.event(now.skew && !now.rotating, "the servers are upgraded", func(w *world) { w.skew = false })
 	x.event(now.lags, "the cache catches up", (*world).catchUp)
-	if !now.rotating || now.passes[worker.Rotation].active {
+	if !now.rotating || now.passes[model.ForRotation].active {
 		return
 	}
 	x.event(now.restart == none && now.node.needsNoRestart(), "the rotation is completed", endRotation)
@@ -89,7 +88,7 @@ func (x *expansion) disturbUpdate() {
 	x.fault(true, "the change needs a replacement", func(w *world) { w.replacementReason = true })
 	x.fault(now.node.cordoned && !now.empty, "a budget blocks the drain", func(w *world) { w.guarded = true })
 	// No rule can protect a restart from these edits after the last read.
-	noticed := !now.passes[worker.Update].active && now.machine.record.step() != model.StepSwitch
+	noticed := !now.passes[model.ForChange].active && now.machine.record.step() != model.StepSwitch
 	x.fault(noticed, "the user uncordons the Node", (*world).uncordon)
 	x.fault(noticed, "the user removes the record", func(w *world) { w.machine.record = none })
 }

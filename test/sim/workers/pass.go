@@ -3,6 +3,7 @@ package workers
 import (
 	"slices"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan/worker"
 )
 
@@ -23,15 +24,15 @@ type pass struct {
 type actor struct {
 	*world
 	*pass
-	cause worker.Cause
+	cause model.RestartPurpose
 	task  *task
 }
 
-func (w *world) actor(c worker.Cause) actor { return actor{w, &w.passes[c], c, &w.tasks[c]} }
+func (w *world) actor(c model.RestartPurpose) actor { return actor{w, &w.passes[c], c, &w.tasks[c]} }
 
 // stage returns the attempt as the pass knows the attempt.
 func (a actor) stage() stage {
-	if a.cause == worker.Update {
+	if a.cause == model.ForChange {
 		return a.seen.machine.record
 	}
 	return a.seen.restart
@@ -39,7 +40,7 @@ func (a actor) stage() stage {
 
 func (a actor) begin(late bool) {
 	*a.pass = pass{active: true, seen: a.view(), late: late}
-	if a.cause == worker.Rotation && a.lags && a.cached != a.restart {
+	if a.cause == model.ForRotation && a.lags && a.cached != a.restart {
 		a.seen.restart = a.cached
 		a.stale = true
 	}
@@ -59,16 +60,16 @@ func (a actor) canBeLate() bool {
 
 // isCalled reports whether a pass may begin.
 func (a actor) isCalled() bool {
-	if a.cause == worker.Update {
+	if a.cause == model.ForChange {
 		return a.machine.updating
 	}
 	return a.rotating || a.machine.claimed
 }
 
-var causeNames = [...]string{worker.Update: "the update", worker.Rotation: "the rotation"}
+var causeNames = [...]string{model.ForChange: "the update", model.ForRotation: "the rotation"}
 
 // manage adds the next move of the manager for one cause.
-func (x *expansion) manage(c worker.Cause) {
+func (x *expansion) manage(c model.RestartPurpose) {
 	a := x.from.actor(c)
 	if a.active {
 		x.act(x.from, c)
@@ -94,7 +95,7 @@ func (x *expansion) manage(c worker.Cause) {
 }
 
 // act makes the next write of a pass. Between two steps, the rules choose the step.
-func (x *expansion) act(w world, c worker.Cause) {
+func (x *expansion) act(w world, c model.RestartPurpose) {
 	a := w.actor(c)
 	l := label{who: causeNames[c]}
 	if a.next == 0 {
@@ -152,10 +153,10 @@ func (a actor) write() {
 }
 
 // next returns the decision of the rules. Before the first write of a reboot, it adds that of the planner.
-func (x *expansion) next(w *world, c worker.Cause) worker.Decision {
+func (x *expansion) next(w *world, c model.RestartPurpose) worker.Decision {
 	f := w.facts(c)
 	d := x.rules.Next(f)
-	if f.Cause != worker.Rollout || f.Attempt.Step != "" || f.Marked || f.Frozen != "" {
+	if f.Purpose != model.ForReboot || f.Attempt.Step != "" || f.Marked || f.Frozen != "" {
 		return d
 	}
 	switch {

@@ -8,7 +8,7 @@ import (
 // view returns the objects without the fields that a cause does not read.
 func (a actor) view() objects {
 	o := a.objects
-	if a.cause == worker.Update {
+	if a.cause == model.ForChange {
 		o.restart = none
 		o.rotating = false
 		o.node = node{exists: o.node.exists, ready: o.node.ready, spec: o.node.spec}
@@ -21,7 +21,7 @@ func (a actor) view() objects {
 // onlyForgets reports whether a step is the Drop of a rotation that has no claim. Its one request clears the record.
 func (a actor) onlyForgets(step worker.Step) bool {
 	m := a.seen.machine
-	return a.cause == worker.Rotation && step == worker.Drop && m.exists && !m.claimed
+	return a.cause == model.ForRotation && step == worker.Drop && m.exists && !m.claimed
 }
 
 // isPrivate reports whether a step only asks for a result, or writes what the other cause does not read. The model lets
@@ -34,7 +34,7 @@ func (a actor) isPrivate(step worker.Step) bool {
 // normalize erases what no later move reads.
 func (w *world) normalize() {
 	w.waived = w.waived && w.mayRestart()
-	recorded := [...]bool{worker.Update: w.machine.record != none, worker.Rotation: w.restart != none || w.lags}
+	recorded := [...]bool{model.ForChange: w.machine.record != none, model.ForRotation: w.restart != none || w.lags}
 	for c, t := range w.tasks {
 		inUse := recorded[c] || w.passes[c].active
 		if !inUse && t.pod == noPod && t.stage != switching {

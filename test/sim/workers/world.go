@@ -7,7 +7,6 @@ package workers
 
 import (
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/plan/worker"
 )
 
 // spec is a release with a configuration.
@@ -162,7 +161,7 @@ type world struct {
 	faults uint8
 }
 
-var causes = [...]worker.Cause{worker.Update, worker.Rotation}
+var causes = [...]model.RestartPurpose{model.ForChange, model.ForRotation}
 
 // mayRestart reports whether the host restarts, or has all that a restart needs.
 func (w *world) mayRestart() bool {

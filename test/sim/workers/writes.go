@@ -15,7 +15,7 @@ type procedure struct {
 }
 
 var procedures = [2][]procedure{
-	worker.Update: {
+	model.ForChange: {
 		{worker.Prepare, []write{removeTasks, newID, start(preparePod), record(preparing)}},
 		{worker.Follow, []write{followUpdate, readAgain}},
 		{worker.Announce, []write{record(announced)}},
@@ -29,7 +29,7 @@ var procedures = [2][]procedure{
 		{worker.Complete, []write{complete}},
 		{worker.Replace, []write{replace}},
 	},
-	worker.Rotation: {
+	model.ForRotation: {
 		{worker.Offer, []write{offer}},
 		{worker.Prepare, []write{claim, start(preparePod), save(preparing)}},
 		{worker.Follow, []write{followRotation, readAgain}},
