@@ -54,11 +54,14 @@ func TestOnlyThePluginChoosesTheRunbookOfAWait(t *testing.T) {
 	))
 }
 
-func TestARestartForARotationIsNoChange(t *testing.T) {
+func TestARestartShowsItsPurpose(t *testing.T) {
 	g, r := NewWithT(t), restart.ChangeRecord{}
 	g.Expect(changing(r).Activity).To(Equal("Changing in place"))
 	r.Restart.Mark = "abc-1"
 	g.Expect(changing(r).Activity).To(Equal("Restarting for a rotation"))
+	r = restart.ChangeRecord{Step: model.StepSwitch, State: model.ChangeRunning}
+	r.Restart.Reboot = "2026-09-01T00:00:00Z"
+	g.Expect(changing(r)).To(And(HaveField("Activity", "Restarting for a reboot"), HaveField("Title", ContainSubstring("the host reboots"))))
 }
 
 func TestAnEventShowsItsLastOccurrence(t *testing.T) {

@@ -36,7 +36,7 @@ type server struct {
 
 // progress is how far a server has left or restarted.
 type progress struct {
-	// Activity is "Leaving", "Changing in place" or "Restarting for a rotation".
+	// Activity is "Leaving", "Changing in place" or a purpose, as in "Restarting for a rotation".
 	Activity string `json:"activity"`
 	// Step counts from 1 to Steps. Step is 0 if the server follows no steps.
 	Step  int `json:"step"`
@@ -114,11 +114,11 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 func changing(r restart.ChangeRecord) *progress {
 	steps := []model.ChangeStep{model.StepPrepare, model.StepAnnounce, model.StepDrain, model.StepSwitch}
 	activity := "Changing in place"
-	if r.Purpose() == model.ForRotation {
-		activity = "Restarting for a rotation"
+	if traits := r.Purpose().Traits(); !traits.FollowsSpec {
+		activity = "Restarting for a " + traits.Name
 	}
 	return &progress{
 		Activity: activity, Step: slices.Index(steps, r.Step) + 1, Steps: len(steps),
-		Title: explain.Change{Step: r.Step, State: r.State}.Meaning(), Detail: r.Message, Since: r.Since.Time,
+		Title: explain.Change{Step: r.Step, State: r.State, Purpose: r.Purpose()}.Meaning(), Detail: r.Message, Since: r.Since.Time,
 	}
 }
