@@ -33,8 +33,8 @@ func (v *view) mustKeepVersion(m *model.Machine) bool {
 
 func (v *view) noneIsUpgraded() bool {
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		switches := m.Change != nil && m.Change.Step == model.StepSwitch && m.Change.Purpose != model.ForRenewal
-		return !m.Irreversible || (switches && !m.Change.Purpose.ComesAfterChanges())
+		switches := m.Change != nil && m.Change.Step == model.StepSwitch && m.Change.Purpose == model.ForChange
+		return !m.Irreversible || (switches && m.Change.Version != m.Version)
 	})
 }
 

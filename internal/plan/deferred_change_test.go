@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -110,4 +111,28 @@ func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
 			action: model.CreateMachine{Purpose: model.Surge},
 		},
 	})
+}
+
+// Only a restart that installs the release lets new servers follow.
+func TestARestartWithTheSameReleaseIsNoUpgrade(t *testing.T) {
+	for name, c := range map[string]struct {
+		purpose       model.RestartPurpose
+		version, like string
+	}{
+		"upgrade":                      {purpose: model.ForChange, version: "v1.37.0+rke2r1"},
+		"rotation":                     {purpose: model.ForRotation, like: "cp-2"},
+		"rotation that no longer fits": {purpose: model.ForChange, like: "cp-2"},
+		"renewal":                      {purpose: model.ForRenewal, like: "cp-2"},
+		"reboot":                       {purpose: model.ForReboot, like: "cp-2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			restarts := machine(1, func(m *model.Machine) {
+				m.Change.Purpose, m.Change.Version = c.purpose, cmp.Or(c.version, m.Version)
+			})
+			s := healthy(2, replicas(3), outdated(1, 2), minorPending, windowClosed, at(1, model.StepSwitch, model.ChangeSucceeded), restarts, crashing(1, "kube-scheduler"))
+			if got := like(plan.Decide(s)); got != c.like {
+				t.Errorf("a missing server is like %q, want %q", got, c.like)
+			}
+		})
+	}
 }

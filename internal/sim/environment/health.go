@@ -130,7 +130,7 @@ func (w *World) upgradeBreach(c Choice, on int) string {
 	}
 	v := Look(w)
 	hasUpgrade := slices.ContainsFunc(w.Servers[:], func(s Server) bool {
-		switches := s.Record >= Switching && s.Record.restarting()
+		switches := s.Record >= Switching && s.Record.restarting() && !s.isRequested() && !s.restartsForRotation()
 		return s.Machine != NoMachine && (!v.isIrreversible(&s) || switches)
 	})
 	hasExample := v.hasServer(func(s VisibleServer) bool { return s.NodeRef })

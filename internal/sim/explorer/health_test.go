@@ -54,6 +54,12 @@ func TestRepairsBesideAMinorUpgrade(t *testing.T) {
 	}
 }
 
+func TestRepairsInARotationBesideAMinorUpgrade(t *testing.T) {
+	o := withSchedule(minorChange(Rotation(environment.Certificates, 1, environment.ScaleUp, environment.ComponentFailure)))
+	o.AtRest = false
+	mustHold(t, o)
+}
+
 func TestRotationsFollowWindows(t *testing.T) {
 	for _, subject := range []environment.Subject{environment.Certificates, environment.AESKeys, environment.SecretboxKeys, environment.Token} {
 		o := Rotation(subject, 3)
