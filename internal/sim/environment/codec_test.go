@@ -62,6 +62,9 @@ func TestWorldSurvivesPacking(t *testing.T) {
 	c := largestCodec()
 	var w World
 	eachBit(t, "World", reflect.ValueOf(&w).Elem(), func(name string) {
+		if strings.Contains(name, ".Response ") {
+			return // see TestOverflowIsRefused
+		}
 		words := c.Pack(nil, &w)
 		if got := c.Unpack(words); got != w || len(words) != c.Words() {
 			t.Errorf("%s: %d words give %+v", name, len(words), got)
@@ -141,10 +144,11 @@ func TestFieldNeedsAWidth(t *testing.T) {
 func TestOverflowIsRefused(t *testing.T) {
 	c := NewCodec(Room{Servers: 2, Budget: BudgetOf(HostFailure)})
 	for want, w := range map[string]World{
-		".Servers[1].Phase is 200": {Servers: [MaxServers]Server{1: {Phase: 200}}},
-		".Servers[2].Machine is 1": {Servers: [MaxServers]Server{2: newServer()}},
-		".Rotation.Started is 1":   {Rotation: Rotation{Started: true}},
-		".FaultsLeft[0] is 2":      {FaultsLeft: BudgetOf(HostFailure, HostFailure)},
+		".Servers[1].Phase is 200":  {Servers: [MaxServers]Server{1: {Phase: 200}}},
+		".Servers[2].Machine is 1":  {Servers: [MaxServers]Server{2: newServer()}},
+		".Servers[0].Response is 1": {Servers: [MaxServers]Server{{Response: 1}}},
+		".Rotation.Started is 1":    {Rotation: Rotation{Started: true}},
+		".FaultsLeft[0] is 2":       {FaultsLeft: BudgetOf(HostFailure, HostFailure)},
 	} {
 		mustPanic(t, want, func() { c.Pack(nil, &w) })
 	}

@@ -83,6 +83,9 @@ func (l *layout) add(t reflect.Type, offset int) {
 			l.add(t.Elem(), offset+i*int(t.Elem().Size()))
 		}
 	default:
+		if t == reflect.TypeFor[Response]() && l.of == reflect.TypeFor[World]() {
+			return // only a View has a Response
+		}
 		if widths[t] == 0 || t.Size() != 1 {
 			panic(fmt.Sprintf("%s: the type %s needs a row in widths, and the size of one byte", nameAt(l.of, offset), t))
 		}
