@@ -10,7 +10,6 @@ import (
 type Action interface {
 	// Describe returns the action as a short phrase without a full stop.
 	Describe() string
-	class() Class
 }
 
 // Purpose is the reason for which a Machine is created.

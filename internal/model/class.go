@@ -1,5 +1,11 @@
 package model
 
+import (
+	"maps"
+	"reflect"
+	"slices"
+)
+
 // Class is what an action does to the control plane, in words for messages. An operation allows or forbids actions by
 // their class.
 type Class string
@@ -15,46 +21,40 @@ const (
 	ClassOperate Class = "begin another operation"
 )
 
+// actions has one empty value of each kind of Action, by class.
+var actions = map[Class][]Action{
+	ClassJoin: {CreateMachine{}, AllowJoins{}, TakeSnapshot{}},
+	ClassLeave: {
+		DeleteMachine{}, ExcludeFromLoadBalancers{}, SetNodeRef{}, BlockJoins{}, ReleasePreDrainHook{}, MoveLeader{}, MoveVirtualIP{},
+		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DeleteNode{}, DropHooks{}, FinishDeletion{},
+	},
+	ClassRestart:   {PrepareChange{}, PrepareWorker{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{}},
+	ClassKeepHooks: {RestoreHooks{}},
+	ClassQueue:     {TakeSlot{}, ReleaseSlot{}},
+	ClassOperate: {
+		StartRestore{}, RefuseRestore{}, DeletePreviousNodes{}, CompleteRestore{},
+		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{},
+	},
+}
+
+// Actions returns one empty value of each kind of Action.
+func Actions() []Action {
+	var all []Action
+	for _, class := range slices.Sorted(maps.Keys(actions)) {
+		all = append(all, actions[class]...)
+	}
+	return all
+}
+
+var classOf = func() map[reflect.Type]Class {
+	out := map[reflect.Type]Class{}
+	for class, kinds := range actions {
+		for _, a := range kinds {
+			out[reflect.TypeOf(a)] = class
+		}
+	}
+	return out
+}()
+
 // ClassOf returns the class of an action.
-func ClassOf(a Action) Class { return a.class() }
-
-func (CreateMachine) class() Class { return ClassJoin }
-func (AllowJoins) class() Class    { return ClassJoin }
-func (TakeSnapshot) class() Class  { return ClassJoin }
-
-func (DeleteMachine) class() Class            { return ClassLeave }
-func (ExcludeFromLoadBalancers) class() Class { return ClassLeave }
-func (SetNodeRef) class() Class               { return ClassLeave }
-func (BlockJoins) class() Class               { return ClassLeave }
-func (ReleasePreDrainHook) class() Class      { return ClassLeave }
-func (MoveLeader) class() Class               { return ClassLeave }
-func (MoveVirtualIP) class() Class            { return ClassLeave }
-func (RequestMemberRemoval) class() Class     { return ClassLeave }
-func (RemoveMember) class() Class             { return ClassLeave }
-func (ReleasePreTerminateHook) class() Class  { return ClassLeave }
-func (DeleteNode) class() Class               { return ClassLeave }
-func (DropHooks) class() Class                { return ClassLeave }
-func (FinishDeletion) class() Class           { return ClassLeave }
-
-func (PrepareChange) class() Class    { return ClassRestart }
-func (PrepareWorker) class() Class    { return ClassRestart }
-func (AnnounceRestart) class() Class  { return ClassRestart }
-func (DrainNode) class() Class        { return ClassRestart }
-func (RestartServer) class() Class    { return ClassRestart }
-func (AllowRemediation) class() Class { return ClassRestart }
-func (EndChange) class() Class        { return ClassRestart }
-
-func (RestoreHooks) class() Class { return ClassKeepHooks }
-
-func (TakeSlot) class() Class    { return ClassQueue }
-func (ReleaseSlot) class() Class { return ClassQueue }
-
-func (StartRestore) class() Class        { return ClassOperate }
-func (RefuseRestore) class() Class       { return ClassOperate }
-func (DeletePreviousNodes) class() Class { return ClassOperate }
-func (CompleteRestore) class() Class     { return ClassOperate }
-func (AdvanceRotation) class() Class     { return ClassOperate }
-func (CallSupervisor) class() Class      { return ClassOperate }
-func (RestartWorker) class() Class       { return ClassOperate }
-func (RefuseRotation) class() Class      { return ClassOperate }
-func (CompleteRotation) class() Class    { return ClassOperate }
+func ClassOf(a Action) Class { return classOf[reflect.TypeOf(a)] }

@@ -9,18 +9,6 @@ import (
 	"strings"
 )
 
-// Actions returns one empty value of each kind of Action.
-func Actions() []Action {
-	return []Action{
-		CreateMachine{}, DeleteMachine{}, RestoreHooks{}, ExcludeFromLoadBalancers{}, ReleasePreDrainHook{}, MoveLeader{},
-		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeletePreviousNodes{}, CompleteRestore{},
-		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{}, TakeSnapshot{},
-		SetNodeRef{}, MoveVirtualIP{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
-		PrepareChange{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{},
-		TakeSlot{}, ReleaseSlot{}, DeleteNode{}, PrepareWorker{},
-	}
-}
-
 // KindOf returns the kind of an action, as in "RemoveMember".
 func KindOf(a Action) string {
 	name := reflect.TypeOf(a).Name()

@@ -29,7 +29,7 @@ func TestActionsListsEveryKind(t *testing.T) {
 		}
 		for _, d := range file.Decls {
 			f, ok := d.(*ast.FuncDecl)
-			if !ok || f.Recv == nil || f.Name.Name != "class" {
+			if !ok || f.Recv == nil || f.Name.Name != "Describe" {
 				continue
 			}
 			if receiver, ok := f.Recv.List[0].Type.(*ast.Ident); ok {
