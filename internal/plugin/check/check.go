@@ -34,22 +34,30 @@ const (
 
 // checks are in the order of the output. Each returns at least one finding, so that no check passes by silence.
 var checks = []struct {
-	name  Name
-	judge func(*upgrade) []Finding
+	name    Name
+	judge   func(*upgrade) []Finding
+	meaning string
 }{
-	{Version, (*upgrade).version},
-	{RemovedAPIs, (*upgrade).removedAPIs},
-	{RemovedFlags, (*upgrade).removedFlags},
-	{Charts, (*upgrade).charts},
-	{Hosts, (*upgrade).hosts},
-	{Budgets, (*upgrade).budgets},
-	{WorkerSkew, (*upgrade).workerSkew},
-	{EtcdVersion, withEtcd((*upgrade).etcdVersion)},
-	{EtcdAlarms, withEtcd((*upgrade).etcdAlarms)},
-	{EtcdSpace, withEtcd((*upgrade).etcdSpace)},
-	{Snapshot, withEtcd((*upgrade).snapshot)},
-	{Certificates, (*upgrade).certificates},
-	{Rollout, (*upgrade).rollout},
+	{Version, (*upgrade).version, "Blocked by a downgrade or a skipped minor version, by the spec or by what the Nodes run. " +
+		"Warns if admission warns. Names the defaults that the release changes (docs/reference/releases.md)."},
+	{RemovedAPIs, (*upgrade).removedAPIs, "Blocked if a client has called an API that the release removes."},
+	{RemovedFlags, (*upgrade).removedFlags, "Blocked if the release has removed a flag or a feature gate of the control plane, a MachineDeployment or a MachinePool. " +
+		"Warns if admission warns."},
+	{Charts, (*upgrade).charts, "Blocked if the release would install an ingress controller that you have not chosen, or remove yours. " +
+		"Warns about charts that end or come, and names the CRDs that a chart takes over."},
+	{Hosts, (*upgrade).hosts, "Blocked if the kubelet would refuse a host, as with cgroup v1. " +
+		"Also blocked by a removed flag that only the Node of an up-to-date Machine has. Warns about other such flags, kernels and runtimes."},
+	{Budgets, (*upgrade).budgets, "Blocked if a PodDisruptionBudget (PDB) holds a pod that a drain evicts. " +
+		"Only warns if the drain has a time limit, or if the worker may change in place without a drain."},
+	{WorkerSkew, (*upgrade).workerSkew, "Blocked if a kubelet would be newer than the servers, or more than three minor versions older."},
+	{EtcdVersion, withEtcd((*upgrade).etcdVersion), "Blocked if a member is too old for the new etcd (docs/operate/etcd-upgrade.md)."},
+	{EtcdAlarms, withEtcd((*upgrade).etcdAlarms), "Blocked if a member has an alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)."},
+	{EtcdSpace, withEtcd((*upgrade).etcdSpace), "Blocked if the data fill 95% of the quota, or the file fills all of it. Warns if the file fills 80%."},
+	{Snapshot, withEtcd((*upgrade).snapshot), "Warns without a bucket. Warns without a snapshot within --max-snapshot-age, unless snapshotBefore applies."},
+	{Certificates, (*upgrade).certificates, "Blocked if a certificate of a server, a worker or a CA expires within a day from now, or from the next maintenance window. " +
+		"Warns within 30 days. Unknown while the manager has not read the certificate of a server or a worker."},
+	{Rollout, (*upgrade).rollout, "Blocked if a server is unhealthy, a health check fails, a canary has stopped the cluster, the cluster needs you, or the plan stops, as for a hold. " +
+		"Warns if a rollout already waits for a window or a rollout slot, about mistyped or misplaced annotations, and with waves about a missing order."},
 }
 
 // Names returns the names of all checks.

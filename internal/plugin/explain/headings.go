@@ -3,6 +3,15 @@ package explain
 // Term is a word of the output with its meaning, for the help of a command.
 type Term struct{ Name, Meaning string }
 
+// Terms returns words with their meanings, in the order of the words.
+func Terms[W ~string](words []W, meanings map[W]string) []Term {
+	var out []Term
+	for _, word := range words {
+		out = append(out, Term{Name: string(word), Meaning: meanings[word]})
+	}
+	return out
+}
+
 // The headings of the lines of an Explanation.
 const (
 	headCluster   = "Cluster"

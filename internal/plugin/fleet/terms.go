@@ -29,13 +29,7 @@ var stateMeanings = map[State]string{
 }
 
 // StateTerms returns all states with their meanings, the most urgent state first.
-func StateTerms() []explain.Term {
-	var out []explain.Term
-	for _, s := range states {
-		out = append(out, explain.Term{Name: string(s), Meaning: stateMeanings[s]})
-	}
-	return out
-}
+func StateTerms() []explain.Term { return explain.Terms(states, stateMeanings) }
 
 var columnMeanings = map[string]string{
 	colNamespace:    "The namespace. Only with -A.",
@@ -60,9 +54,5 @@ var columnMeanings = map[string]string{
 
 // ColumnTerms returns all columns that a Table can have, with their meanings.
 func ColumnTerms() []explain.Term {
-	var out []explain.Term
-	for _, column := range (&Table{Namespaces: true, Wide: true, hasWaves: true}).columns() {
-		out = append(out, explain.Term{Name: column, Meaning: columnMeanings[column]})
-	}
-	return out
+	return explain.Terms((&Table{Namespaces: true, Wide: true, hasWaves: true}).columns(), columnMeanings)
 }
