@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -78,11 +79,7 @@ func (w *statusWatch) changes(v fleet.View, now time.Time) (changed, deleted []f
 		}
 		delete(before, c.Key())
 	}
-	for _, c := range before {
-		deleted = append(deleted, c)
-	}
-	slices.SortFunc(deleted, fleet.Compare)
-	return changed, deleted
+	return changed, slices.SortedFunc(maps.Values(before), fleet.Compare)
 }
 
 func (w *statusWatch) same(a, b fleet.Cluster, now time.Time) bool {

@@ -118,8 +118,7 @@ func (r *Reconciler) observeBoot(ctx context.Context, t *target) {
 	if t.Pool != nil {
 		return
 	}
-	b := r.checkBoot(ctx, t)
-	t.boot = &b
+	t.boot = new(r.checkBoot(ctx, t))
 	r.reportFailure(t)
 }
 

@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -24,6 +23,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/eventseries"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -89,11 +89,10 @@ func poolToConfig(_ context.Context, obj client.Object) []reconcile.Request {
 
 // configOf returns the RKE2Config of a Machine or of a pool's machines, none for another kind of config.
 func configOf(namespace string, spec *clusterv1.MachineSpec) []reconcile.Request {
-	ref := spec.Bootstrap.ConfigRef
-	if ref.Kind != configKind || ref.APIGroup != bootstrapv1.GroupVersion.Group {
+	if !desired.HasRKE2Config(spec) {
 		return nil
 	}
-	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: namespace, Name: ref.Name}}}
+	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: namespace, Name: spec.Bootstrap.ConfigRef.Name}}}
 }
 
 // clusterToConfigs maps a Cluster to all its configs, because a pause also affects configs with data.
@@ -185,36 +184,26 @@ func clusterOfSecret(obj client.Object) string {
 
 // clusterChanged accepts changes of a Cluster that can end a wait.
 func clusterChanged() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, ok := e.ObjectOld.(*clusterv1.Cluster)
-		after, okAfter := e.ObjectNew.(*clusterv1.Cluster)
-		if !ok || !okAfter {
-			return false
-		}
+	return scope.OnUpdate(func(before, after *clusterv1.Cluster) bool {
 		return ptr.Deref(before.Spec.Paused, false) != ptr.Deref(after.Spec.Paused, false) ||
 			before.Spec.ControlPlaneEndpoint != after.Spec.ControlPlaneEndpoint ||
 			before.Spec.ControlPlaneRef != after.Spec.ControlPlaneRef ||
 			scope.ClusterInitialized(before) != scope.ClusterInitialized(after) ||
 			ptr.Deref(before.Status.Initialization.InfrastructureProvisioned, false) !=
 				ptr.Deref(after.Status.Initialization.InfrastructureProvisioned, false)
-	}}
+	})
 }
 
 // controlPlaneChanged accepts changes of a control plane that can end a wait.
 func controlPlaneChanged() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, ok := e.ObjectOld.(*controlplanev1.RKE2ControlPlane)
-		after, okAfter := e.ObjectNew.(*controlplanev1.RKE2ControlPlane)
-		if !ok || !okAfter {
-			return false
-		}
+	return scope.OnUpdate(func(before, after *controlplanev1.RKE2ControlPlane) bool {
 		return before.Generation != after.Generation ||
 			firstServerBy(before) != firstServerBy(after) ||
 			before.Status.Version != after.Status.Version ||
 			len(waitsBeforeWorkers(before)) > len(waitsBeforeWorkers(after)) ||
 			scope.Initialized(before) != scope.Initialized(after) ||
 			!slices.Equal(before.Status.AvailableServerIPs, after.Status.AvailableServerIPs)
-	}}
+	})
 }
 
 func firstServerBy(obj metav1.Object) string {

@@ -118,8 +118,7 @@ func (s *state) decide(observed model.Observation, d model.Decision, v verdict.R
 		}
 	}
 	if observed.ControlPlane.HasMembers() {
-		health := report.HealthOf(observed)
-		s.health = &health
+		s.health = new(report.HealthOf(observed))
 		s.quorum = report.QuorumOf(observed)
 		s.mayFail = mayFail(observed)
 		s.database = fullestDatabase(observed)

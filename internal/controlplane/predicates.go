@@ -9,7 +9,6 @@ import (
 	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -18,26 +17,11 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// onUpdate returns a predicate that accepts updates for which changed returns
-// true. Creations and deletions are always accepted. Resyncs are not: each
-// reconcile sets the time of the next one, and a control plane has a dozen watched
-// objects.
-func onUpdate[T client.Object](changed func(before, after T) bool) predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, ok := e.ObjectOld.(T)
-		after, okAfter := e.ObjectNew.(T)
-		if !ok || !okAfter {
-			return false
-		}
-		return changed(before, after)
-	}}
-}
-
 // controlPlaneChanged ignores changes of the status, because only Drover writes
 // the status. One status change is accepted: upkeep records when the first
 // server has started.
 func controlPlaneChanged() predicate.Predicate {
-	return onUpdate(func(before, after *controlplanev1.RKE2ControlPlane) bool {
+	return scope.OnUpdate(func(before, after *controlplanev1.RKE2ControlPlane) bool {
 		return specOrMetadataChanged(before, after) || scope.Initialized(before) != scope.Initialized(after)
 	})
 }
@@ -55,7 +39,7 @@ func specOrMetadataChanged(before, after client.Object) bool {
 }
 
 func clusterChanged() predicate.Predicate {
-	return onUpdate(func(before, after *clusterv1.Cluster) bool {
+	return scope.OnUpdate(func(before, after *clusterv1.Cluster) bool {
 		return ptr.Deref(before.Spec.Paused, false) != ptr.Deref(after.Spec.Paused, false) ||
 			before.Spec.ControlPlaneEndpoint != after.Spec.ControlPlaneEndpoint ||
 			!equality.Semantic.DeepEqual(before.Spec.ClusterNetwork, after.Spec.ClusterNetwork) ||
@@ -72,7 +56,7 @@ func clusterChanged() predicate.Predicate {
 // requestChanged accepts changes of the spec and the pause, and a new cause of a failed verification. The
 // record reports all other progress.
 func requestChanged() predicate.Predicate {
-	return onUpdate(func(before, after client.Object) bool {
+	return scope.OnUpdate(func(before, after client.Object) bool {
 		specChanged := before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID()
 		stoppedOrResumed := annotations.HasPaused(before) != annotations.HasPaused(after) ||
 			before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
@@ -85,7 +69,7 @@ func rolloutSnapshotChanged() predicate.Predicate {
 	return predicate.And(predicate.NewPredicateFuncs(func(obj client.Object) bool {
 		_, ok := obj.GetLabels()[controlplanev1.RolloutSnapshotLabel]
 		return ok || obj.GetAnnotations()[controlplanev1.RotationAnnotation] != ""
-	}), onUpdate(func(before, after *controlplanev1.RKE2Snapshot) bool {
+	}), scope.OnUpdate(func(before, after *controlplanev1.RKE2Snapshot) bool {
 		const available = controlplanev1.SnapshotAvailableCondition
 		return conditions.GetReason(before, available) != conditions.GetReason(after, available)
 	}))

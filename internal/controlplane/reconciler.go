@@ -243,21 +243,13 @@ func (r *Reconciler) withoutCluster(ctx context.Context, cp *controlplanev1.RKE2
 		}
 	}
 	before := cp.DeepCopy()
-	cp.Finalizers = withoutFinalizer(cp.Finalizers)
+	cp.Finalizers = slices.DeleteFunc(cp.Finalizers, func(f string) bool {
+		return f == controlplanev1.RKE2ControlPlaneFinalizer || f == controlplanev1.RKE2ControlPlaneLegacyFinalizer
+	})
 	if err := r.Client.Patch(ctx, cp, optimistic.From(before)); err != nil {
 		return ignoreNotFound(err)
 	}
 	return nil
-}
-
-func withoutFinalizer(all []string) []string {
-	var out []string
-	for _, f := range all {
-		if f != controlplanev1.RKE2ControlPlaneFinalizer && f != controlplanev1.RKE2ControlPlaneLegacyFinalizer {
-			out = append(out, f)
-		}
-	}
-	return out
 }
 
 // ignoreNotFound removes errors about objects that no longer exist.

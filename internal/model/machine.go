@@ -263,6 +263,19 @@ func (s *Observation) MachineByName(name string) (Machine, bool) {
 	return Machine{}, false
 }
 
+// IsDeleted reports whether the control plane or its Cluster is being deleted.
+func (s *Observation) IsDeleted() bool { return s.ControlPlane.Deleting || s.Cluster.Deleting }
+
+// CountMachines returns the number of Machines for which is returns true.
+func (s *Observation) CountMachines(is func(Machine) bool) (n int) {
+	for _, m := range s.Machines {
+		if is(m) {
+			n++
+		}
+	}
+	return n
+}
+
 // MemberOf returns the etcd member of a Machine. The second result is false when
 // etcd lists no member of the Machine or the list is unknown.
 func (s *Observation) MemberOf(machine string) (Member, bool) {

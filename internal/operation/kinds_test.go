@@ -18,7 +18,6 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/test/support/apiserver"
 	"github.com/drover-project/drover/test/support/buckettest"
 	"github.com/drover-project/drover/test/support/builder"
@@ -63,7 +62,7 @@ var kinds = map[string]kind{
 		condition: controlplanev1.SnapshotRecentCondition, reason: controlplanev1.SnapshotNotDueReason,
 		also: func(w *world) {
 			w.Expect(w.snapshots()).To(ConsistOf(HaveField("Spec.File", snapshotFile)))
-			token, _, err := secrets.LookupKeptToken(w.t.Context(), api, w.namespace, file.TokenHash("token"))
+			token, _, err := secrets.LookupKeptToken(w.t.Context(), api, w.namespace, secrets.TokenHash("token"))
 			w.Expect(token, err).To(Equal("token"))
 		},
 	},
@@ -143,7 +142,7 @@ func newWorld(t *testing.T, k kind) *world {
 	w.s3, settings = buckettest.Start(t)
 	b, err := bucket.New(settings)
 	w.Expect(err).NotTo(HaveOccurred())
-	w.Expect(b.Put(t.Context(), snapshotFile, strings.NewReader("data"), 4, map[string]string{bucket.TokenHash: file.TokenHash("token")})).To(Succeed())
+	w.Expect(b.Put(t.Context(), snapshotFile, strings.NewReader("data"), 4, map[string]string{bucket.TokenHash: secrets.TokenHash("token")})).To(Succeed())
 	w.create(&corev1.Secret{ObjectMeta: w.named("prod-token"), Data: map[string][]byte{secrets.ValueKey: []byte("token")}})
 	w.create(&corev1.Secret{ObjectMeta: w.named("s3"), Data: map[string][]byte{
 		"aws_access_key_id": []byte(settings.AccessKey), "aws_secret_access_key": []byte(settings.SecretKey), "ca.pem": settings.EndpointCA,

@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
@@ -71,7 +70,7 @@ func controlPlaneName(o client.Object) []string {
 }
 
 func on(update func(before, after client.Object) bool) builder.Predicates {
-	return builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return update(e.ObjectOld, e.ObjectNew) }})
+	return builder.WithPredicates(scope.OnUpdate(update))
 }
 
 // changed compares the UID too: after an interrupted watch, an object that was created

@@ -26,7 +26,7 @@ var deleteWholeControlPlane = Rule{
 	},
 	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
-		if !v.wholeIsDeleted() {
+		if !v.IsDeleted() {
 			return pass()
 		}
 		if v.Cluster.Workers > 0 {

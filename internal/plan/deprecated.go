@@ -1,5 +1,7 @@
 package plan
 
+import "cmp"
+
 // previousRuleNames maps the rule names of earlier releases to today's. Merged rules
 // share a value. A removed rule has the empty value.
 var previousRuleNames = map[string]string{
@@ -38,10 +40,7 @@ var previousRuleNames = map[string]string{
 // CurrentRuleName returns today's name for the rule name of an earlier release. Other
 // names are returned unchanged, also the name of a removed rule.
 func CurrentRuleName(name string) string {
-	if current := previousRuleNames[name]; current != "" {
-		return current
-	}
-	return name
+	return cmp.Or(previousRuleNames[name], name)
 }
 
 // IsRemovedRule reports whether an earlier release had a rule of that name, and no rule

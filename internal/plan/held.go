@@ -72,7 +72,7 @@ func RolloutHeld(s model.Observation) []model.Wait {
 // are not the one leaving, the unhealthy ones that are not replaced, the
 // paused ones, and the workers with an inherited Node.
 func (v *view) heldBack() []model.Wait {
-	if v.wholeIsDeleted() || v.Cluster.Paused || v.Restore != nil {
+	if v.IsDeleted() || v.Cluster.Paused || v.Restore != nil {
 		return nil
 	}
 	var out []model.Wait

@@ -177,7 +177,7 @@ func (v *view) wayOutOfRotation(m *model.Machine) (string, []model.WaitRemedy) {
 
 // rotationHeld returns why a pending rotation does not begin.
 func (v *view) rotationHeld() []model.Wait {
-	if !v.inStep(model.RotationPending) || v.wholeIsDeleted() {
+	if !v.inStep(model.RotationPending) || v.IsDeleted() {
 		return nil
 	}
 	if r := v.Rotation; r.Started { // the record is lost

@@ -1,7 +1,9 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
@@ -21,10 +23,7 @@ func (v *view) riskyUpgrade() (model.Wait, bool) {
 		if !runs.TooOldFor(joining) {
 			continue
 		}
-		bridge := version.EtcdBridge(release, joining)
-		if bridge == "" {
-			bridge = "an RKE2 release with etcd " + joining.Requires().String()
-		}
+		bridge := cmp.Or(version.EtcdBridge(release, joining), "an RKE2 release with etcd "+joining.Requires().String())
 		return model.Wait{
 			Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
 			NeedsOperator: true,
@@ -75,12 +74,7 @@ func (v *view) downgrade() (model.Wait, bool) {
 }
 
 func (v *view) allRunDesiredVersion() bool {
-	for _, m := range v.machines {
-		if m.Runs != "" || m.Version != v.ControlPlane.Version {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool { return m.Runs != "" || m.Version != v.ControlPlane.Version })
 }
 
 // upgradedBeyond returns a server that another tool has upgraded to a higher minor version than the

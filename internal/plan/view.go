@@ -205,8 +205,6 @@ func (v *view) removalOfAnother(than *model.Machine) *model.Machine {
 	return nil
 }
 
-func (v *view) wholeIsDeleted() bool { return v.ControlPlane.Deleting || v.Cluster.Deleting }
-
 // joined reports whether the Machine is a full server: its Node is registered and
 // its member is a started voter. Without members there is only the Node.
 func (v *view) joined(m *model.Machine) bool {

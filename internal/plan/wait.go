@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -49,10 +50,7 @@ func (v *view) clusterBlocker(unblock string) model.Blocker {
 // unknownMembers is the wait of every rule that needs etcd's member list while
 // the list is unknown.
 func (v *view) unknownMembers(machine, what string) model.Wait {
-	reason := v.Etcd.Members.Reason
-	if reason == "" {
-		reason = "the list was not read yet"
-	}
+	reason := cmp.Or(v.Etcd.Members.Reason, "the list was not read yet")
 	return v.withoutRoute(model.Wait{
 		Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect, model.RemedyRepairServer},
 		Machine: machine,

@@ -14,13 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
 )
 
 const controllerName = "rke2controlplane-preflight"
@@ -46,25 +46,20 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 	r.sets = sets.GetIndexer()
 	options.RateLimiter = workqueue.NewTypedItemExponentialFailureRateLimiter[ctrl.Request](firstRetry, lastRetry)
 	err = ctrl.NewControllerManagedBy(mgr).Named(controllerName).WithOptions(options).
-		For(&clusterv1.Cluster{}, builder.WithPredicates(onUpdate(clusterChanged))).
+		For(&clusterv1.Cluster{}, builder.WithPredicates(scope.OnUpdate(clusterChanged))).
 		Watches(&controlplanev1.RKE2ControlPlane{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &clusterv1.Cluster{}),
-			builder.WithPredicates(onUpdate(controlPlaneChanged))).
+			builder.WithPredicates(scope.OnUpdate(controlPlaneChanged))).
 		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(requestOfMachine),
 			builder.WithPredicates(predicate.Or(
-				predicate.And(predicate.NewPredicateFuncs(isServer), onUpdate(serverChanged)), predicate.NewPredicateFuncs(isFailedWorker)))).
+				predicate.And(predicate.NewPredicateFuncs(isServer), scope.OnUpdate(serverChanged)), predicate.NewPredicateFuncs(isFailedWorker)))).
 		WatchesRawSource(&source.Informer{
-			Informer: sets, Handler: handler.EnqueueRequestsFromMapFunc(requestOfSet), Predicates: []predicate.Predicate{onUpdate(setChanged)},
+			Informer: sets, Handler: handler.EnqueueRequestsFromMapFunc(requestOfSet), Predicates: []predicate.Predicate{scope.OnUpdate(setChanged)},
 		}).
 		Complete(r)
 	if err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", controllerName, err)
 	}
 	return nil
-}
-
-// onUpdate accepts creations, deletions, and the updates for which changed returns true.
-func onUpdate[T client.Object](changed func(before, after T) bool) predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return changed(e.ObjectOld.(T), e.ObjectNew.(T)) }}
 }
 
 // clusterChanged includes the begin of a deletion, which raises the generation.

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -49,10 +50,7 @@ func encryptionFiles(in *Input) ([]file, error) {
 	if in.Role != FirstServer || encryption == nil || encryption.EncryptionKeySecret == nil {
 		return nil, nil
 	}
-	provider := encryption.Provider
-	if provider == "" {
-		provider = aescbc
-	}
+	provider := cmp.Or(encryption.Provider, aescbc)
 	secret, ok := encryptionSecret(provider, in.Contents.EncryptionKey)
 	if !ok {
 		in.refuse(encryptionField, "the key encryptionKey of Secret %s is not a valid key for %s: "+

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -54,10 +55,7 @@ func managedKey(name string) string {
 // refusedKey returns the reason why extraConfig can't have a key, empty if the key is allowed.
 func refusedKey(in *Input, name string, appends bool) string {
 	if long, ok := effective.ShortKeys[name]; ok {
-		if problem := refusedKey(in, long, appends); problem != "" {
-			return problem
-		}
-		return "use the full name " + long
+		return cmp.Or(refusedKey(in, long, appends), "use the full name "+long)
 	}
 	if advice := managedKey(name); advice != "" {
 		return advice

@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"fmt"
@@ -46,10 +47,7 @@ func ignitionOwner(owner string) (*int, *string) {
 }
 
 func ignitionMode(permissions string) (*int, error) {
-	if permissions == "" {
-		permissions = modePublic
-	}
-	mode, err := strconv.ParseUint(permissions, 8, 12)
+	mode, err := strconv.ParseUint(cmp.Or(permissions, modePublic), 8, 12)
 	if err != nil {
 		return nil, errors.New("permissions are not octal")
 	}

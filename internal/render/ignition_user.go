@@ -111,8 +111,7 @@ func compileButane(text string, document map[string]any) ([]byte, report.Report,
 	case err == nil:
 		return data, found, nil
 	}
-	var unknown common.ErrUnknownVersion
-	if errors.As(errNewer, &unknown) || len(foundNewer.Entries) == 0 {
+	if errors.As(errNewer, new(common.ErrUnknownVersion)) || len(foundNewer.Entries) == 0 {
 		foundNewer, errNewer = found, err
 	}
 	if len(foundNewer.Entries) == 0 {

@@ -55,10 +55,7 @@ const (
 
 // dataPath returns a path in the directory of RKE2's state.
 func (in *Input) dataPath(elem ...string) string {
-	dir := in.Config.AgentConfig.DataDir
-	if dir == "" {
-		dir = defaultDataDir
-	}
+	dir := cmp.Or(in.Config.AgentConfig.DataDir, defaultDataDir)
 	return path.Join(append([]string{dir}, elem...)...)
 }
 

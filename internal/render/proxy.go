@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -41,12 +42,7 @@ func noProxy(in *Input, proxy *bootstrapv1.Proxy) []string {
 		}
 		return values
 	}
-	domain := defaultDomain
-	for _, set := range []string{in.Cluster.Domain, in.Server.ClusterDomain} {
-		if set != "" {
-			domain = set
-		}
-	}
+	domain := cmp.Or(in.Server.ClusterDomain, in.Cluster.Domain, defaultDomain)
 	all := slices.Concat(proxy.NoProxy, []string{"localhost", "127.0.0.0/8", "::1"},
 		or(in.Cluster.PodCIDRs, defaultPodCIDR), or(in.Cluster.ServiceCIDRs, defaultServiceCIDR),
 		[]string{".svc", "." + domain, in.Cluster.EndpointHost, in.Cluster.RegistrationHost, in.JoinAddress}, in.DirectAddresses)

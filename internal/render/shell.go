@@ -33,12 +33,10 @@ func parseShell(text string) (*syntax.File, error) {
 
 // errorOffset returns the offset of an error of parseShell.
 func errorOffset(err error) int {
-	var invalid syntax.ParseError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[syntax.ParseError](err); ok {
 		return int(invalid.Pos.Offset())
 	}
-	var foreign syntax.LangError
-	if errors.As(err, &foreign) {
+	if foreign, ok := errors.AsType[syntax.LangError](err); ok {
 		return int(foreign.Pos.Offset())
 	}
 	return 0

@@ -16,7 +16,6 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/test/support/clustertest"
 )
 
@@ -110,7 +109,7 @@ func TestUnusableData(t *testing.T) {
 	w.request("junk", "junk", dryRun)
 	w.Expect(conditions.GetReason(w.await("junk", isPending, "not verified"), controlplanev1.SnapshotVerifiedCondition)).To(Equal(controlplanev1.SnapshotDamagedReason))
 
-	kept := "rke2-token-" + file.TokenHash(token)
+	kept := "rke2-token-" + secrets.TokenHash(token)
 	w.request("back", nightly, confirmation)
 	r := w.await("back", isPending, "create Secret "+kept+" with that token in the key value")
 	w.Expect(conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)).NotTo(ContainSubstring(token))

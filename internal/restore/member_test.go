@@ -46,7 +46,7 @@ func TestNewestMember(t *testing.T) {
 			return err
 		}).Should(Succeed())
 	}
-	put(0, "/bootstrap/"+file.TokenHash(token), w.facts.Sealed)
+	put(0, "/bootstrap/"+secrets.TokenHash(token), w.facts.Sealed)
 
 	w.request("drill", "", dryRun)
 	w.await("drill", refused, "needs no restore")

@@ -22,7 +22,6 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/test/support/apiserver"
 	"github.com/drover-project/drover/test/support/clustertest"
 	"github.com/drover-project/drover/test/support/etcdtest"
@@ -44,8 +43,8 @@ func (w *world) token() (string, error) { return secrets.LookupToken(w.t.Context
 // afterRotation is a cluster whose token was rotated after the snapshots.
 func afterRotation(w *world, cp *controlplanev1.RKE2ControlPlane) {
 	w.setToken(rotated)
-	w.Expect(secrets.KeepToken(w.t.Context(), api, api, w.key("c"), file.TokenHash(token), token)).To(Succeed())
-	record.SetPreviousToken(cp, file.TokenHash(token), true)
+	w.Expect(secrets.KeepToken(w.t.Context(), api, api, w.key("c"), secrets.TokenHash(token), token)).To(Succeed())
+	record.SetPreviousToken(cp, secrets.TokenHash(token), true)
 }
 
 func (w *world) rendered(m *clusterv1.Machine) render.Input {

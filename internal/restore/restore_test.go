@@ -13,7 +13,6 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/test/support/etcdtest"
 )
 
@@ -203,7 +202,7 @@ func TestDataOfAnotherCluster(t *testing.T) {
 					ca := etcdtest.NewCA(t, t.TempDir())
 					w.setCA(secrets.ServerCA, ca.Certificate, ca.Key)
 				}
-				w.Expect(secrets.KeepToken(t.Context(), api, api, w.key("neighbour"), file.TokenHash(token), token)).To(Succeed())
+				w.Expect(secrets.KeepToken(t.Context(), api, api, w.key("neighbour"), secrets.TokenHash(token), token)).To(Succeed())
 			})
 			w.request("back", nightly, confirmation, func(s *controlplanev1.RKE2RestoreSpec) { s.AcceptOtherCluster = "true" })
 			w.Expect(w.await("back", isPending, "another cluster").Status.Snapshot.OtherCluster).To(Equal(w.facts.ClusterID))
@@ -214,7 +213,7 @@ func TestDataOfAnotherCluster(t *testing.T) {
 			w.awaitServer("back")
 			w.Expect(secrets.LookupToken(t.Context(), api, w.key("c"))).To(Equal(token))
 			w.Expect(secrets.LookupCA(t.Context(), api, w.key("c"), secrets.ServerCA)).To(HaveField("Cert", w.serverCA))
-			kept, _, err := secrets.LookupKeptToken(t.Context(), api, w.namespace, file.TokenHash(own))
+			kept, _, err := secrets.LookupKeptToken(t.Context(), api, w.namespace, secrets.TokenHash(own))
 			w.Expect(kept, err).To(Equal(own))
 		})
 	}

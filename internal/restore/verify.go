@@ -168,7 +168,7 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 		return err
 	}
 	owner := s.Cluster.Name
-	if own := file.TokenHash(token); own != facts.TokenHash {
+	if own := secrets.TokenHash(token); own != facts.TokenHash {
 		token, owner, err = secrets.LookupKeptToken(ctx, v.Live, s.Cluster.Namespace, facts.TokenHash)
 		if secrets.IsNotFound(err) {
 			return fmt.Errorf("%w: the snapshot needs the token whose hash is %s, and the token of the cluster has the hash %s; create Secret %s with that token in the key %s",

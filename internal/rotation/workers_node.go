@@ -14,7 +14,6 @@ import (
 	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -103,7 +102,7 @@ func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (
 		return n, nil
 	}
 	n.machine = cmp.Or(n.machine, o.byHost[node.Spec.ProviderID])
-	if n.machine != nil && usesRKE2(&n.machine.Spec) {
+	if n.machine != nil && desired.HasRKE2Config(&n.machine.Spec) {
 		return n, o.findPausedDeployment(ctx, &n)
 	}
 	if err := o.loadPools(ctx); err != nil {
@@ -137,16 +136,12 @@ func (o *owners) findPausedDeployment(ctx context.Context, n *worker) error {
 	return nil
 }
 
-func usesRKE2(spec *clusterv1.MachineSpec) bool {
-	return spec.Bootstrap.ConfigRef.APIGroup == bootstrapv1.GroupVersion.Group && spec.Bootstrap.ConfigRef.Kind == "RKE2Config"
-}
-
 // spec returns the spec whose RKE2Config has bootstrapped the worker, nil for none.
 func (n worker) spec() *clusterv1.MachineSpec {
 	switch {
-	case n.machine != nil && usesRKE2(&n.machine.Spec):
+	case n.machine != nil && desired.HasRKE2Config(&n.machine.Spec):
 		return &n.machine.Spec
-	case n.pool != nil && usesRKE2(&n.pool.Spec.Template.Spec):
+	case n.pool != nil && desired.HasRKE2Config(&n.pool.Spec.Template.Spec):
 		return &n.pool.Spec.Template.Spec
 	default:
 		return nil

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/file"
 )
 
 func (f *fixture) awaitGone(s *controlplanev1.RKE2Snapshot) {
@@ -57,7 +57,7 @@ func TestFilesThatAreNotDeleted(t *testing.T) {
 				settings.Folder = path.Join(settings.Folder, folder)
 				other, err := bucket.New(settings)
 				f.Expect(err).NotTo(HaveOccurred())
-				f.Expect(other.Put(t.Context(), name, strings.NewReader("data"), 4, map[string]string{bucket.TokenHash: file.TokenHash(c.token)})).To(Succeed())
+				f.Expect(other.Put(t.Context(), name, strings.NewReader("data"), 4, map[string]string{bucket.TokenHash: secrets.TokenHash(c.token)})).To(Succeed())
 			} else {
 				f.putAs(c.file, c.token)
 			}

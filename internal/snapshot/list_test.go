@@ -15,7 +15,6 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/filename"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/test/support/apiserver"
 )
 
@@ -86,14 +85,14 @@ func (f *fixture) expectIndependent(token string) {
 	f.t.Helper()
 	f.Eventually(func() (*corev1.Secret, error) {
 		secret := &corev1.Secret{}
-		return secret, api.Get(f.t.Context(), client.ObjectKey{Namespace: f.namespace, Name: secrets.KeptToken(file.TokenHash(token))}, secret)
+		return secret, api.Get(f.t.Context(), client.ObjectKey{Namespace: f.namespace, Name: secrets.KeptToken(secrets.TokenHash(token))}, secret)
 	}).Should(And(HaveField("OwnerReferences", BeEmpty()), HaveField("Labels", HaveKey("clusterctl.cluster.x-k8s.io/move"))))
 }
 
 // storeKept creates a Secret as earlier releases did, or without a cluster as a user does.
 func (f *fixture) storeKept(token, cluster string) {
 	f.t.Helper()
-	secret := &corev1.Secret{ObjectMeta: f.named(secrets.KeptToken(file.TokenHash(token))), Type: secrets.Type, Data: map[string][]byte{secrets.ValueKey: []byte(token)}}
+	secret := &corev1.Secret{ObjectMeta: f.named(secrets.KeptToken(secrets.TokenHash(token))), Type: secrets.Type, Data: map[string][]byte{secrets.ValueKey: []byte(token)}}
 	if cluster != "" {
 		secret.Labels = map[string]string{clusterv1.ClusterNameLabel: cluster}
 		secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: controlplanev1.GroupVersion.String(), Kind: "RKE2Snapshot", Name: "old", UID: "old"}}

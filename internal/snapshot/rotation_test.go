@@ -8,13 +8,12 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/snapshot/file"
 )
 
 // During a rotation, the data and the Secret of the cluster have different tokens, and both tokens are kept.
 func TestSnapshotDuringARotationOfTheToken(t *testing.T) {
 	f := running(t)
-	f.Expect(secrets.KeepToken(t.Context(), api, api, client.ObjectKeyFromObject(f.cluster), file.TokenHash(token), token)).To(Succeed())
+	f.Expect(secrets.KeepToken(t.Context(), api, api, client.ObjectKeyFromObject(f.cluster), secrets.TokenHash(token), token)).To(Succeed())
 	f.patch(f.token, func() { f.token.Data[secrets.ValueKey] = []byte("the other token") })
 
 	t.Log("an upload from before the change of the Secret is found again")
@@ -30,5 +29,5 @@ func TestSnapshotDuringARotationOfTheToken(t *testing.T) {
 	s := f.snapshot("during", "")
 	f.create(s)
 	f.await(s, controlplanev1.SnapshotAvailableReason)
-	f.Expect(s.Status.TokenHash).To(Equal(file.TokenHash(token)))
+	f.Expect(s.Status.TokenHash).To(Equal(secrets.TokenHash(token)))
 }

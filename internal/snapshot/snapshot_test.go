@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/test/support/clustertest"
 	"github.com/drover-project/drover/test/support/kstatus"
@@ -50,7 +50,7 @@ func identity(t *testing.T) string {
 func TestFileOfAnotherSnapshot(t *testing.T) {
 	cp := &controlplanev1.RKE2ControlPlane{}
 	object := func(name, token string) bucket.Object {
-		return bucket.Object{Name: name, Metadata: map[string]string{bucket.NodeName: "cp-a.example.com", bucket.TokenHash: file.TokenHash(token)}}
+		return bucket.Object{Name: name, Metadata: map[string]string{bucket.NodeName: "cp-a.example.com", bucket.TokenHash: secrets.TokenHash(token)}}
 	}
 	g := NewWithT(t)
 	g.Expect(isOf(object("prod-cp-a.example.com-1765950000", token), "prod", token)).To(BeTrue())
@@ -72,7 +72,7 @@ func (f *fixture) startEtcd(meanwhile func()) {
 	f.t.Helper()
 	w := clustertest.New(f.t, 1)
 	w.AddServer(0)
-	_, err := pb.NewKVClient(w.Etcd.Conn(w.Etcd.Members[0])).Put(f.t.Context(), &pb.PutRequest{Key: []byte("/bootstrap/" + file.TokenHash(token)), Value: []byte(identity(f.t))})
+	_, err := pb.NewKVClient(w.Etcd.Conn(w.Etcd.Members[0])).Put(f.t.Context(), &pb.PutRequest{Key: []byte("/bootstrap/" + secrets.TokenHash(token)), Value: []byte(identity(f.t))})
 	f.Expect(err).NotTo(HaveOccurred())
 	connector, cluster := w.Connector(), w.Scope()
 	f.voters.Store(ptr.To(func(ctx context.Context) (connect.Survivors, error) {
@@ -97,7 +97,7 @@ func TestSnapshotOnDemand(t *testing.T) {
 	f.list()
 	f.await(s, controlplanev1.SnapshotAvailableReason)
 	expectVerdict(t, s, "Current")
-	f.Expect(s.Status).To(And(HaveField("File", HavePrefix("before-n0-")), HaveField("NodeName", "n0"), HaveField("TokenHash", file.TokenHash(token))))
+	f.Expect(s.Status).To(And(HaveField("File", HavePrefix("before-n0-")), HaveField("NodeName", "n0"), HaveField("TokenHash", secrets.TokenHash(token))))
 	f.Expect(s.Status.TakenAt.Time).To(BeTemporally("~", time.Now(), time.Hour))
 	f.listed()
 	f.Expect(f.files()).To(ConsistOf(s.Status.File), "the listing adds no second object")

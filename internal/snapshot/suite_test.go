@@ -29,7 +29,6 @@ import (
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/disk"
-	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/test/support/apiserver"
@@ -233,7 +232,7 @@ func (f *fixture) putAs(name, token string) {
 	f.t.Helper()
 	metadata := map[string]string{bucket.NodeName: "n0"}
 	if token != "" {
-		metadata[bucket.TokenHash] = file.TokenHash(token)
+		metadata[bucket.TokenHash] = secrets.TokenHash(token)
 	}
 	f.Expect(f.bucket.Put(f.t.Context(), name, strings.NewReader("data"), 4, metadata)).To(Succeed())
 }
@@ -278,7 +277,7 @@ func (f *fixture) recency() metav1.Condition {
 // kept returns the kept token with the hash of a token, and its cluster.
 func (f *fixture) kept(token string) func() ([]string, error) {
 	return func() ([]string, error) {
-		kept, cluster, err := secrets.LookupKeptToken(f.t.Context(), api, f.namespace, file.TokenHash(token))
+		kept, cluster, err := secrets.LookupKeptToken(f.t.Context(), api, f.namespace, secrets.TokenHash(token))
 		return []string{kept, cluster}, err
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/input/filename"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/disk"
@@ -112,7 +113,7 @@ func baseName(snapshot string, cp *controlplanev1.RKE2ControlPlane) string {
 // other clusters can use the same bucket.
 func isOf(o bucket.Object, base, token string) bool {
 	rest, ok := strings.CutPrefix(o.Name, base+"-"+o.Metadata[bucket.NodeName]+"-")
-	return ok && !strings.Contains(rest, "-") && o.Metadata[bucket.TokenHash] == file.TokenHash(token)
+	return ok && !strings.Contains(rest, "-") && o.Metadata[bucket.TokenHash] == secrets.TokenHash(token)
 }
 
 // source is the etcd member whose data are copied.

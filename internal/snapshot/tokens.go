@@ -10,7 +10,6 @@ import (
 
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
-	"github.com/drover-project/drover/internal/snapshot/file"
 )
 
 var errOtherCluster = errors.New("the file belongs to another cluster")
@@ -34,24 +33,24 @@ func (r *Reconciler) tokensOf(ctx context.Context, cluster *clusterv1.Cluster) (
 	if err != nil {
 		return nil, err
 	}
-	if file.TokenHash(token) == "" {
+	if secrets.TokenHash(token) == "" {
 		return nil, fmt.Errorf("the token in Secret %s is not valid", secrets.Names(key.Name).Token)
 	}
 	return &tokens{
 		Lifecycle: r.Lifecycle, cluster: key, current: token,
-		own: map[string]bool{file.TokenHash(token): true}, unlabeled: map[string]bool{},
+		own: map[string]bool{secrets.TokenHash(token): true}, unlabeled: map[string]bool{},
 	}, nil
 }
 
 // keep stores the current token.
 func (t *tokens) keep(ctx context.Context) error {
-	return secrets.KeepToken(ctx, t.Client, t.Live, t.cluster, file.TokenHash(t.current), t.current)
+	return secrets.KeepToken(ctx, t.Client, t.Live, t.cluster, secrets.TokenHash(t.current), t.current)
 }
 
 // opening returns the token of the cluster that has a hash, and otherwise the current token. During a rotation, the data
 // need the new token before the Secret of the cluster has that token.
 func (t *tokens) opening(ctx context.Context, hash string) (string, error) {
-	if hash == file.TokenHash(t.current) {
+	if hash == secrets.TokenHash(t.current) {
 		return t.current, nil
 	}
 	token, cluster, err := secrets.LookupKeptToken(ctx, t.Live, t.cluster.Namespace, hash)
@@ -70,8 +69,7 @@ func (t *tokens) opening(ctx context.Context, hash string) (string, error) {
 func (t *tokens) check(ctx context.Context, hash string) error {
 	if _, known := t.own[hash]; !known && hash != "" {
 		token, cluster, err := secrets.LookupKeptToken(ctx, t.Live, t.cluster.Namespace, hash)
-		var invalid *secrets.ContentError
-		if err != nil && !errors.As(err, &invalid) {
+		if err != nil && !errors.As(err, new(*secrets.ContentError)) {
 			return err
 		}
 		if err == nil && cluster == t.cluster.Name {

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
@@ -51,10 +52,6 @@ func (j *judge) longestDeadline() time.Duration {
 
 // isHealthySinceManagerStarted reports whether the time of health began with the manager, and not after a fault.
 func (j *judge) isHealthySinceManagerStarted() bool {
-	for i := range j.s.Machines {
-		if j.s.Machines[i].SeenFor > j.s.HealthyFor+timeToConnect {
-			return false
-		}
-	}
-	return len(j.s.Machines) > 0
+	wasSeenEarlier := func(m model.Machine) bool { return m.SeenFor > j.s.HealthyFor+timeToConnect }
+	return len(j.s.Machines) > 0 && !slices.ContainsFunc(j.s.Machines, wasSeenEarlier)
 }

@@ -21,7 +21,7 @@ func newConcern(cause model.WaitCause, rule, message string, remedies ...model.W
 // shouldServe reports whether the workload cluster is expected to work now.
 func (j *judge) shouldServe() bool {
 	switch s := j.s; {
-	case !s.ControlPlane.Initialized, s.ControlPlane.Deleting, s.Cluster.Deleting, s.Restore != nil:
+	case !s.ControlPlane.Initialized, s.IsDeleted(), s.Restore != nil:
 		return false
 	case len(s.Machines) == 1, s.Rotation.Active() && s.Rotation.OutageAccepted:
 		return !slices.ContainsFunc(s.Machines, func(m model.Machine) bool {
@@ -55,8 +55,7 @@ func (v Verdict) IsRefusal() bool {
 
 // ofRefusal returns the kubeconfig or the reply that Drover does not accept. Unlike an outage, that needs no patience.
 func (j *judge) ofRefusal() []concern {
-	isDeleted := j.s.ControlPlane.Deleting || j.s.Cluster.Deleting
-	if j.s.Cluster.Refusal == "" || j.s.WorkloadObserved() || isDeleted {
+	if j.s.Cluster.Refusal == "" || j.s.WorkloadObserved() || j.s.IsDeleted() {
 		return nil
 	}
 	c := newConcern(model.CauseUnreachable, plan.RequireHealthyControlPlane, j.s.Cluster.Refusal, model.RemedyCorrectBlocker)

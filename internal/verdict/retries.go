@@ -80,7 +80,7 @@ func (j *judge) followNewServer() NewServer {
 	n := j.Last.NewServer
 	next := slices.IndexFunc(j.s.Machines, func(m model.Machine) bool { return m.NodeName == "" && !isGivenUp(m) })
 	switch m, exists := j.s.MachineByName(n.Machine); {
-	case j.s.ControlPlane.Deleting, j.s.Cluster.Deleting:
+	case j.s.IsDeleted():
 		return NewServer{}
 	case n.Machine == "":
 		if j.isIdle() {

@@ -17,7 +17,6 @@ func Refuse(format string, args ...any) error { return Refusal(fmt.Sprintf(forma
 
 // RefusalOf returns the text of the Refusal that err wraps, empty for none.
 func RefusalOf(err error) string {
-	var refusal Refusal
-	errors.As(err, &refusal)
+	refusal, _ := errors.AsType[Refusal](err)
 	return string(refusal)
 }

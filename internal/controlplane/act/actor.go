@@ -80,8 +80,7 @@ func refuse(format string, args ...any) error { return Refused{Reason: fmt.Sprin
 
 // IsRefused reports whether an error of Do is a refusal.
 func IsRefused(err error) bool {
-	var r Refused
-	return errors.As(err, &r)
+	return errors.As(err, new(Refused))
 }
 
 // Do carries out one action on the control plane of the scope. The action must

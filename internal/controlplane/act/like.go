@@ -65,6 +65,5 @@ func (a *Actor) lacksInput(ctx context.Context, s *scope.Scope, cp *controlplane
 	copied := *s
 	copied.ControlPlane = cp
 	_, err := (&bootstrapdata.Renderer{Reader: a.Client, Settings: a.Changer.Settings}).NextServer(ctx, &copied)
-	var fault *bootstrapdata.Wait
-	return errors.As(err, &fault)
+	return errors.As(err, new(*bootstrapdata.Wait))
 }

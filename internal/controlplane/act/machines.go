@@ -158,10 +158,7 @@ func (a *Actor) annotatedMachine(ctx context.Context, s *scope.Scope, name strin
 // The request fails if the control plane has changed since the decision.
 func (a *Actor) annotateControlPlane(ctx context.Context, s *scope.Scope, key, value string) error {
 	updated := s.ControlPlane.DeepCopy()
-	if updated.Annotations == nil {
-		updated.Annotations = map[string]string{}
-	}
-	updated.Annotations[key] = value
+	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, key, value)
 	return a.patchControlPlane(ctx, s, updated)
 }
 

@@ -2,8 +2,10 @@ package act
 
 import (
 	"context"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -34,12 +36,10 @@ func (a *Actor) recordRemediation(ctx context.Context, s *scope.Scope, machine s
 
 // isReplaced reports whether the replacement of a Machine exists and stays.
 func isReplaced(s *scope.Scope, machine string) bool {
-	for _, m := range s.Machines {
-		if record, ok := desired.RemediationFor(m); ok && record.Machine == machine && desired.Stays(m) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Machines.UnsortedList(), func(m *clusterv1.Machine) bool {
+		record, ok := desired.RemediationFor(m)
+		return ok && record.Machine == machine && desired.Stays(m)
+	})
 }
 
 // replacementFor returns the remediation record for the next server. The result

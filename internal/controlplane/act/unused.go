@@ -3,6 +3,7 @@ package act
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -74,10 +75,7 @@ func (a *Actor) deleteUnchanged(ctx context.Context, obj client.Object) error {
 }
 
 func isReferenced(machines collections.Machines, name string) bool {
-	for _, m := range machines {
-		if m.Spec.Bootstrap.ConfigRef.Name == name || m.Spec.InfrastructureRef.Name == name {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(machines.UnsortedList(), func(m *clusterv1.Machine) bool {
+		return m.Spec.Bootstrap.ConfigRef.Name == name || m.Spec.InfrastructureRef.Name == name
+	})
 }

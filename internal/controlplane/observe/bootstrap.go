@@ -58,7 +58,7 @@ func (o *Observer) fatalForFirstServer(ctx context.Context, s *scope.Scope) (mod
 
 // awaitsFirstServer reports whether the next Machine would start a new cluster.
 func awaitsFirstServer(observed model.Observation) bool {
-	return !observed.ControlPlane.Initialized && len(observed.Machines) == 0 && !isDeleted(observed)
+	return !observed.ControlPlane.Initialized && len(observed.Machines) == 0 && !observed.IsDeleted()
 }
 
 // recentBootstrapData remembers a success for the same spec, because a rollout

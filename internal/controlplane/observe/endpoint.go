@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
@@ -39,12 +40,10 @@ func (o *Observer) mayNeedDetour(s *scope.Scope) bool {
 	if o.Connector.Kubeconfigs == nil || !s.InitializedOnRecord() {
 		return false
 	}
-	for _, m := range s.Machines {
-		if r, changes := restart.RecordOf(m); !desired.Stays(m) || (changes && r.Step == model.StepSwitch) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Machines.UnsortedList(), func(m *clusterv1.Machine) bool {
+		r, changes := restart.RecordOf(m)
+		return !desired.Stays(m) || (changes && r.Step == model.StepSwitch)
+	})
 }
 
 // virtualIP returns the election of kube-vip while a server leaves or restarts. The result is nil if no such server

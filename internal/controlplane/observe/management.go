@@ -30,7 +30,7 @@ import (
 // until the cache contains no worker. Once all servers are released, no action depends
 // on the count until the last Machine is gone, and the cache is sufficient.
 func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *model.Observation) error {
-	if !isDeleted(*observed) {
+	if !observed.IsDeleted() {
 		return nil
 	}
 	here := []client.ListOption{client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy}
@@ -135,7 +135,7 @@ func (o *Observer) kubeconfigError(ctx context.Context, s *scope.Scope) error {
 // relevant. Without any server, the registration address refuses all
 // connections, which must not prevent the next server.
 func mayCreate(observed model.Observation) bool {
-	if !observed.ControlPlane.Initialized || isDeleted(observed) || len(observed.Machines) == 0 {
+	if !observed.ControlPlane.Initialized || observed.IsDeleted() || len(observed.Machines) == 0 {
 		return false
 	}
 	for _, m := range observed.Machines {

@@ -191,12 +191,7 @@ type workloadView struct {
 // deletesAllServers reports whether all servers are being deleted with the control plane.
 // Workers are deleted before.
 func deletesAllServers(observed model.Observation) bool {
-	return isDeleted(observed) && observed.Cluster.Workers == 0
-}
-
-// isDeleted reports whether the control plane or its Cluster is being deleted.
-func isDeleted(observed model.Observation) bool {
-	return observed.ControlPlane.Deleting || observed.Cluster.Deleting
+	return observed.IsDeleted() && observed.Cluster.Workers == 0
 }
 
 // workload observes the workload cluster. If all servers are being deleted, no rule needs

@@ -16,8 +16,7 @@ func remediationPolicy(cp *controlplanev1.RKE2ControlPlane) model.RemediationPol
 	var out model.RemediationPolicy
 	most, retry, healthy := cp.Spec.RemediationOrDefault()
 	if most != nil {
-		n := int(*most)
-		out.MaxRetry = &n
+		out.MaxRetry = new(int(*most))
 	}
 	out.RetryPeriod = retry
 	out.MinHealthyPeriod = healthy

@@ -29,7 +29,7 @@ func (o *Observer) rotation(ctx context.Context, s *scope.Scope) *model.Rotation
 
 // workerRestarts adds the workers that have to reboot or to renew their certificates.
 func (o *Observer) workerRestarts(ctx context.Context, s *scope.Scope, observed *model.Observation) (err error) {
-	if observed.ControlPlane.Initialized && !isDeleted(*observed) {
+	if observed.ControlPlane.Initialized && !observed.IsDeleted() {
 		observed.WorkerRestarts, err = o.workers().Changer.ObserveWorkers(ctx, s)
 	}
 	return err

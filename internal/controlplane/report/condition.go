@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -13,8 +12,6 @@ import (
 	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
 )
-
-func compare(a, b string) int { return cmp.Compare(a, b) }
 
 func yes(kind, reason, message string) metav1.Condition {
 	return metav1.Condition{Type: kind, Status: metav1.ConditionTrue, Reason: reason, Message: message}

@@ -91,7 +91,7 @@ func compareVersions(a, b string) int {
 	right, errRight := version.Parse(b)
 	switch {
 	case errLeft != nil && errRight != nil:
-		return compare(a, b)
+		return cmp.Compare(a, b)
 	case errLeft != nil:
 		return -1
 	case errRight != nil:

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -36,7 +37,7 @@ func (r reporter) etcdStatus() *controlplanev1.EtcdStatus {
 	for _, m := range r.Observation.Etcd.Members.Value {
 		out.Members = append(out.Members, memberStatus(m))
 	}
-	slices.SortStableFunc(out.Members, func(a, b controlplanev1.EtcdMemberStatus) int { return compare(a.Name, b.Name) })
+	slices.SortStableFunc(out.Members, func(a, b controlplanev1.EtcdMemberStatus) int { return cmp.Compare(a.Name, b.Name) })
 	out.Members = out.Members[:min(len(out.Members), maxMembers)]
 	return out
 }

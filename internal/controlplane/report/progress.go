@@ -88,12 +88,8 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 // replacement of a deleted Machine also counts as scaling up.
 func (r reporter) scalingUp(held []string) metav1.Condition {
 	const kind = controlplanev1.ScalingUpCondition
-	staying, desired := 0, r.Observation.ControlPlane.Replicas
-	for _, m := range r.Observation.Machines {
-		if !m.Deleting {
-			staying++
-		}
-	}
+	staying := r.Observation.CountMachines(func(m model.Machine) bool { return !m.Deleting })
+	desired := r.Observation.ControlPlane.Replicas
 	if r.Observation.ControlPlane.Deleting || staying >= desired {
 		message := ""
 		if t := r.Observation.Cluster.Template; t.Known && !t.Value && !r.Observation.ControlPlane.Deleting {

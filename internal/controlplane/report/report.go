@@ -8,6 +8,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -73,12 +74,11 @@ const ContactGrace = 2 * time.Minute
 // Make returns the Report.
 func Make(in Input) Report {
 	in.Machines = slices.Clone(in.Machines)
-	slices.SortFunc(in.Machines, func(a, b *clusterv1.Machine) int { return compare(a.Name, b.Name) })
+	slices.SortFunc(in.Machines, func(a, b *clusterv1.Machine) int { return cmp.Compare(a.Name, b.Name) })
 	r := reporter{Input: in}
 	status := *in.ControlPlane.Status.DeepCopy()
 	if r.initialized() {
-		yes := true
-		status.Initialization.ControlPlaneInitialized = &yes
+		status.Initialization.ControlPlaneInitialized = new(true)
 	}
 	machineConditions := map[string][]metav1.Condition{}
 	for _, m := range in.Machines {

@@ -87,11 +87,6 @@ func (r reporter) nextTime() time.Time {
 
 // reboots says how many hosts have to reboot.
 func (r reporter) reboots() string {
-	servers := 0
-	for _, m := range r.Observation.Machines {
-		if m.IsDue(model.ForReboot) {
-			servers++
-		}
-	}
+	servers := r.Observation.CountMachines(func(m model.Machine) bool { return m.IsDue(model.ForReboot) })
 	return fmt.Sprintf("Rebooting hosts (servers left: %d, workers left: %d)", servers, r.Observation.WorkerRestarts.Reboots.Left)
 }

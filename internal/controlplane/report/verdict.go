@@ -71,13 +71,7 @@ func (r reporter) reconciling(unhealthy string) metav1.Condition {
 
 // upToDate returns the number of up-to-date servers that stay.
 func (r reporter) upToDate() int {
-	n := 0
-	for _, m := range r.Observation.Machines {
-		if m.UpToDate() && !m.Deleting {
-			n++
-		}
-	}
-	return n
+	return r.Observation.CountMachines(func(m model.Machine) bool { return m.UpToDate() && !m.Deleting })
 }
 
 // onlyRequestWaits reports whether the servers are as desired, and a restore or a rotation has not started. Such a

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
@@ -123,10 +124,7 @@ func (u *Upkeep) recordExpiry(ctx context.Context, config *bootstrapv1.RKE2Confi
 		return nil
 	}
 	updated := config.DeepCopy()
-	if updated.Annotations == nil {
-		updated.Annotations = map[string]string{}
-	}
-	updated.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation] = value
+	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, clusterv1.MachineCertificatesExpiryDateAnnotation, value)
 	if err := u.Client.Patch(ctx, updated, client.MergeFrom(config)); err != nil {
 		return fmt.Errorf("failed to record the certificate expiry: %w", err)
 	}

@@ -78,17 +78,11 @@ func (f fields) elements() []map[string]string {
 // element that was applied earlier and is no longer desired. Elements of other
 // field managers are ignored.
 func elementsDiffer[T comparable](have, want []T, owned fields, key func(T) map[string]string) bool {
-	for _, element := range want {
-		if !slices.Contains(have, element) {
-			return true
-		}
+	isMissing := func(element T) bool { return !slices.Contains(have, element) }
+	isUnwanted := func(applied map[string]string) bool {
+		return !slices.ContainsFunc(want, func(element T) bool { return maps.Equal(key(element), applied) })
 	}
-	for _, applied := range owned.elements() {
-		if !slices.ContainsFunc(want, func(element T) bool { return maps.Equal(key(element), applied) }) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(want, isMissing) || slices.ContainsFunc(owned.elements(), isUnwanted)
 }
 
 // unwanted returns the keys that were applied earlier and are no longer desired.

@@ -34,12 +34,7 @@ func (u *Upkeep) secretOwners(ctx context.Context, s *scope.Scope) error {
 	for _, purpose := range s.CAs() {
 		owners[secrets.CAName(s.Cluster.Name, purpose)] = controlPlane
 	}
-	var all []string
-	for name := range owners {
-		all = append(all, name)
-	}
-	slices.Sort(all)
-	return each(all, "Secret", func(name string) error {
+	return each(slices.Sorted(maps.Keys(owners)), "Secret", func(name string) error {
 		return u.own(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}, owners[name])
 	})
 }

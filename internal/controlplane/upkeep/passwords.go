@@ -3,12 +3,14 @@ package upkeep
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
@@ -74,12 +76,10 @@ func (u *Upkeep) passwords(ctx context.Context, s *scope.Scope) error {
 // leavesPasswords reports whether any server runs a release that can leave
 // passwords behind.
 func leavesPasswords(s *scope.Scope) bool {
-	for _, m := range s.Machines {
-		if v, err := version.Parse(m.Spec.Version); err != nil || !v.DeletesNodePasswords() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Machines.UnsortedList(), func(m *clusterv1.Machine) bool {
+		v, err := version.Parse(m.Spec.Version)
+		return err != nil || !v.DeletesNodePasswords()
+	})
 }
 
 // listMetadata returns the names and UIDs of the chosen objects of a core kind.

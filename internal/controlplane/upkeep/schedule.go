@@ -1,6 +1,7 @@
 package upkeep
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -38,10 +39,6 @@ func (l *schedule) set(uid types.UID, now, next time.Time) {
 	if l.next == nil {
 		l.next = map[types.UID]time.Time{}
 	}
-	for other, at := range l.next {
-		if now.Sub(at) > forgetAfter {
-			delete(l.next, other)
-		}
-	}
+	maps.DeleteFunc(l.next, func(_ types.UID, at time.Time) bool { return now.Sub(at) > forgetAfter })
 	l.next[uid] = next
 }

@@ -155,8 +155,7 @@ func withoutExpected(err error) error {
 		}
 		return errors.Join(kept...)
 	}
-	var content *secrets.ContentError
-	if errors.As(err, &content) || apierrors.IsConflict(err) {
+	if errors.As(err, new(*secrets.ContentError)) || apierrors.IsConflict(err) {
 		return nil
 	}
 	return err

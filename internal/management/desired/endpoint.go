@@ -10,6 +10,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 )
@@ -84,12 +85,9 @@ func isRecorded(m *clusterv1.Machine, host string) bool {
 func (s State) Certifies(host string) bool {
 	in := s.input()
 	in.Role = render.JoiningServer
-	for _, name := range render.Effective(in).List("tls-san") {
-		if !name.Doubtful && address.SameHost(name.Text, host) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(render.Effective(in).List("tls-san"), func(name effective.Item) bool {
+		return !name.Doubtful && address.SameHost(name.Text, host)
+	})
 }
 
 // LacksEndpoint reports whether the certificates of a server are known to lack the host of the Cluster's endpoint.

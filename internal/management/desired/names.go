@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"maps"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/labels/format"
@@ -28,9 +29,7 @@ func Name(cp *controlplanev1.RKE2ControlPlane, suffix string) string {
 // RKE2Config. Labels of Cluster API take precedence over labels of the spec.
 func Labels(cp *controlplanev1.RKE2ControlPlane, cluster string) map[string]string {
 	out := map[string]string{}
-	for k, v := range cp.Spec.MachineTemplate.ObjectMeta.Labels {
-		out[k] = v
-	}
+	maps.Copy(out, cp.Spec.MachineTemplate.ObjectMeta.Labels)
 	out[clusterv1.ClusterNameLabel] = cluster
 	out[clusterv1.MachineControlPlaneLabel] = ""
 	out[clusterv1.MachineControlPlaneNameLabel] = format.MustFormatValue(cp.Name)
@@ -41,9 +40,7 @@ func Labels(cp *controlplanev1.RKE2ControlPlane, cluster string) map[string]stri
 // infrastructure machine and its RKE2Config.
 func Annotations(cp *controlplanev1.RKE2ControlPlane) map[string]string {
 	out := map[string]string{}
-	for k, v := range cp.Spec.MachineTemplate.ObjectMeta.Annotations {
-		out[k] = v
-	}
+	maps.Copy(out, cp.Spec.MachineTemplate.ObjectMeta.Annotations)
 	// A value from the spec would overwrite the record of each restart, and the server would restart again.
 	delete(out, controlplanev1.RotatedAnnotation)
 	delete(out, controlplanev1.CertificatesRenewedAtAnnotation)

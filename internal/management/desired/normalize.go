@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/yaml"
@@ -21,8 +22,8 @@ import (
 
 // Adopted reports whether another provider created the first server of the
 // cluster. Its servers run with that provider's interpretation of the settings.
-func Adopted(cp *controlplanev1.RKE2ControlPlane) bool {
-	return cp.Annotations[controlplanev1.FirstServerByAnnotation] != controlplanev1.FirstServerByDrover
+func Adopted(cp metav1.Object) bool {
+	return cp.GetAnnotations()[controlplanev1.FirstServerByAnnotation] != controlplanev1.FirstServerByDrover
 }
 
 // ServerConfig returns the server configuration with the defaults of this

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -40,7 +41,7 @@ func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, conf
 		}
 	}
 	if m.Spec.Version != cp.Spec.Version {
-		add(model.PartVersion, fmt.Sprintf("version %s, desired %s", orNone(m.Spec.Version), cp.Spec.Version))
+		add(model.PartVersion, fmt.Sprintf("version %s, desired %s", cmp.Or(m.Spec.Version, "none"), cp.Spec.Version))
 	}
 	add(model.PartServerConfig, serverConfigDiffers(cp, m))
 	if config != nil {
@@ -133,11 +134,4 @@ func AcceptsTemplate(cp *controlplanev1.RKE2ControlPlane, name string) bool {
 // ListedIn returns the names in an annotation. Commas or spaces separate the names.
 func ListedIn(cp *controlplanev1.RKE2ControlPlane, annotation string) []string {
 	return strings.Fields(strings.ReplaceAll(cp.Annotations[annotation], ",", " "))
-}
-
-func orNone(s string) string {
-	if s == "" {
-		return "none"
-	}
-	return s
 }

@@ -36,15 +36,16 @@ func IsRebootDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, now 
 }
 
 // IsWorker reports whether a Machine is a worker that stays, and has an RKE2Config of its own.
-func IsWorker(m *clusterv1.Machine) bool { return staysAsWorker(m) && hasRKE2Config(m) }
+func IsWorker(m *clusterv1.Machine) bool { return staysAsWorker(m) && HasRKE2Config(&m.Spec) }
 
 func staysAsWorker(m *clusterv1.Machine) bool {
 	_, isServer := m.Labels[clusterv1.MachineControlPlaneLabel]
 	return !isServer && m.DeletionTimestamp.IsZero()
 }
 
-func hasRKE2Config(m *clusterv1.Machine) bool {
-	ref := m.Spec.Bootstrap.ConfigRef
+// HasRKE2Config reports whether the spec of a Machine, or of the machines of a pool, references an RKE2Config.
+func HasRKE2Config(spec *clusterv1.MachineSpec) bool {
+	ref := spec.Bootstrap.ConfigRef
 	return ref.APIGroup == bootstrapv1.GroupVersion.Group && ref.Kind == "RKE2Config"
 }
 

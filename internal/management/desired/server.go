@@ -3,6 +3,7 @@ package desired
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -57,9 +58,7 @@ func Machine(cp *controlplanev1.RKE2ControlPlane, cluster *clusterv1.Cluster, na
 		annotations[EndpointHostsAnnotation] = host
 	}
 	annotations[controlplanev1.MadeByAnnotation] = controlplanev1.MadeByDrover
-	for key, value := range Hooks() {
-		annotations[key] = value
-	}
+	maps.Copy(annotations, Hooks())
 	return &clusterv1.Machine{
 		TypeMeta: metav1.TypeMeta{APIVersion: clusterv1.GroupVersion.String(), Kind: "Machine"},
 		ObjectMeta: metav1.ObjectMeta{

@@ -25,9 +25,7 @@ func UpdatedMachine(cp *controlplanev1.RKE2ControlPlane, cluster *clusterv1.Clus
 	if hosts := cmp.Or(m.Annotations[EndpointHostsAnnotation], EndpointHost(cluster)); hosts != "" {
 		annotations[EndpointHostsAnnotation] = hosts
 	}
-	for key, value := range Hooks() {
-		annotations[key] = value
-	}
+	maps.Copy(annotations, Hooks())
 	gates := ReadinessGates(cp)
 	if IsAdopted(m) {
 		// The adoption of a cluster does not change the spec of any Machine, so that

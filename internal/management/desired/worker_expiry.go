@@ -32,7 +32,7 @@ func IsWatchedWorker(m *clusterv1.Machine) bool {
 	}
 	// The Machines of a MachinePool have no RKE2Config.
 	info := m.Status.NodeInfo
-	return hasRKE2Config(m) || (info != nil && strings.Contains(info.KubeletVersion, "+rke2"))
+	return HasRKE2Config(&m.Spec) || (info != nil && strings.Contains(info.KubeletVersion, "+rke2"))
 }
 
 // WorkerCertificates summarizes the recorded dates of the watched workers among the Machines, nil for no such worker.

@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -95,10 +96,7 @@ func (k key) onlyByDrover() string {
 }
 
 func (k key) misplaced() string {
-	advice := fields[k.name]
-	if advice == "" {
-		advice = "set the " + k.sort() + " there"
-	}
+	advice := cmp.Or(fields[k.name], "set the "+k.sort()+" there")
 	return "has an effect only on " + k.home() + ": " + advice
 }
 

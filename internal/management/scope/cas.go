@@ -29,8 +29,7 @@ func lacksEtcdAccess(ctx context.Context, c client.Reader, cp *controlplanev1.RK
 		return false, nil
 	}
 	_, err := secrets.LookupCA(ctx, c, cluster, secrets.EtcdCA)
-	var content *secrets.ContentError
-	if errors.As(err, &content) {
+	if content, ok := errors.AsType[*secrets.ContentError](err); ok {
 		return content.NotFound, nil
 	}
 	if apierrors.IsForbidden(err) {

@@ -10,6 +10,8 @@ import (
 	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -121,4 +123,14 @@ func equalForDecisions(a, b *clusterv1.Machine) bool {
 		a.Spec.Version == b.Spec.Version && a.Status.NodeRef == b.Status.NodeRef &&
 		conditions.GetReason(a, clusterv1.MachineDeletingCondition) == conditions.GetReason(b, clusterv1.MachineDeletingCondition) &&
 		desired.Marked(a) == desired.Marked(b)
+}
+
+// OnUpdate returns a predicate that accepts creations, deletions, and the updates for which changed returns true. A resync
+// changes nothing, and needs no reconcile: each reconcile sets the time of the next one.
+func OnUpdate[T client.Object](changed func(before, after T) bool) predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		before, ok := e.ObjectOld.(T)
+		after, okAfter := e.ObjectNew.(T)
+		return ok && okAfter && changed(before, after)
+	}}
 }

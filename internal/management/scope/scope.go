@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -199,14 +200,7 @@ func ownerCluster(ctx context.Context, c client.Reader, cp *controlplanev1.RKE2C
 }
 
 // Names returns the names of the owned Machines, sorted.
-func (s *Scope) Names() []string {
-	names := make([]string, 0, len(s.Machines))
-	for name := range s.Machines {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
+func (s *Scope) Names() []string { return slices.Sorted(maps.Keys(s.Machines)) }
 
 // NodeNames returns the names of the owned Machines' Nodes, sorted.
 func (s *Scope) NodeNames() []string { return NodeNames(s.Machines) }
@@ -226,13 +220,8 @@ func NodeNames(machines collections.Machines) []string {
 
 // AddressesOf returns the Addresses of the Machines that name a Node.
 func (s *Scope) AddressesOf(node string) []string {
-	var machines []*clusterv1.Machine
-	for _, m := range s.Machines {
-		if m.Status.NodeRef.Name == node {
-			machines = append(machines, m)
-		}
-	}
-	return Addresses(machines...)
+	namesNode := func(m *clusterv1.Machine) bool { return m.Status.NodeRef.Name == node }
+	return Addresses(s.Machines.Filter(namesNode).UnsortedList()...)
 }
 
 // Addresses returns the IP addresses of Machines, the best address of each first. Host names are not included.
@@ -249,10 +238,5 @@ func (s *Scope) ClusterKey() client.ObjectKey { return client.ObjectKeyFromObjec
 
 // HasDeletingMachine reports whether any of the Machines is being deleted.
 func (s *Scope) HasDeletingMachine() bool {
-	for _, m := range s.Machines {
-		if !m.DeletionTimestamp.IsZero() {
-			return true
-		}
-	}
-	return false
+	return len(s.Machines.Filter(collections.HasDeletionTimestamp)) > 0
 }

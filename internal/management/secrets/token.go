@@ -105,7 +105,8 @@ func recordTokenFormat(ctx context.Context, c client.Writer, agent *corev1.Secre
 	return nil
 }
 
-// TokenHash returns the hash by which RKE2 names a token, empty for an invalid token.
+// TokenHash returns the hash by which RKE2 names a token: in the key of the bootstrap data, in the metadata of snapshots
+// in S3, and in the annotation etcd.rke2.cattle.io/snapshot-token-hash. The hash is empty for an invalid token.
 func TokenHash(token string) string {
 	password, err := Password(token)
 	if err != nil {

@@ -24,7 +24,7 @@ func (u *upgrade) rollout() []Finding {
 }
 
 func (u *upgrade) waits() []Finding {
-	if u.Observation.ControlPlane.Deleting || u.Observation.Cluster.Deleting {
+	if u.Observation.IsDeleted() {
 		return []Finding{finding(Blocked, "the cluster is being deleted")}
 	}
 	if u.Unreachable != "" {

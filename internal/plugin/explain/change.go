@@ -139,11 +139,7 @@ func (e Explanation) writeChanges(p *page) {
 		p.line(heading, format, args...)
 		heading = ""
 	}
-	for i, c := range e.Changes {
-		if i == mostBlockers {
-			line("and %d more", len(e.Changes)-i)
-			break
-		}
+	for _, c := range atMost(p, mostBlockers, e.Changes) {
 		line("Machine %s, step %s: %s%s", c.Machine, c.Step, c.Meaning(), since(c.Since, e.Now))
 		if c.Message != "" && !slices.ContainsFunc(e.Waits, func(w Wait) bool { return strings.HasSuffix(w.Message, c.Message) }) {
 			line("%s", cut(c.Message, 2*mostDetail))

@@ -14,7 +14,7 @@ const nodeDeleted = "the Node of a server was deleted"
 // doing returns the current operation as a phrase.
 func doing(s model.Observation, d model.Decision, e Explanation) string {
 	switch rule := plan.Of(d.Rule); {
-	case s.ControlPlane.Deleting || s.Cluster.Deleting:
+	case s.IsDeleted():
 		return "being deleted"
 	case s.Restore != nil && !s.Restore.Started:
 		return "a restore is requested"

@@ -290,7 +290,7 @@ func count(s model.Observation) Servers {
 			outdated++
 		}
 	}
-	if s.ControlPlane.Deleting || s.Cluster.Deleting {
+	if s.IsDeleted() {
 		out.Desired = 0
 		return out
 	}

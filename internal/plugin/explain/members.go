@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -180,12 +181,7 @@ func (m Members) Text() string {
 	return b.String()
 }
 
-func dash(s string) string {
-	if s == "" {
-		return "-"
-	}
-	return s
-}
+func dash(s string) string { return cmp.Or(s, "-") }
 
 // columns pads all but the last column to the width of its widest cell.
 func columns(rows [][]string) []string {

@@ -31,9 +31,8 @@ type outage struct {
 // outageOf returns the first outage that applies.
 func outageOf(in Input, state State) outage {
 	s := in.Observation
-	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
 	hasStarted := s.ControlPlane.Initialized && len(s.Machines) > 0
-	if !hasStarted || isDeleted || s.Restore != nil {
+	if !hasStarted || s.IsDeleted() || s.Restore != nil {
 		return outage{}
 	}
 	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
@@ -93,8 +92,7 @@ func (in Input) refusal() string {
 
 // downOnPurpose reports whether the workload cluster is not read before its start or during its deletion.
 func downOnPurpose(s model.Observation) bool {
-	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
-	return !s.WorkloadObserved() && (isDeleted || !s.ControlPlane.Initialized)
+	return !s.WorkloadObserved() && (s.IsDeleted() || !s.ControlPlane.Initialized)
 }
 
 // downForRestore reports whether the workload cluster is unreachable between the start of a

@@ -147,11 +147,7 @@ func fullEtcd(s *model.Observation, desired int64) Repair {
 }
 
 func (e Explanation) writeRepairs(p *page) {
-	for i, r := range e.Repairs {
-		if i == mostBlockingObjects {
-			p.line("", "and %d more", len(e.Repairs)-i)
-			break
-		}
+	for _, r := range atMost(p, mostBlockingObjects, e.Repairs) {
 		p.line(headCause, "%s", r.Problem)
 		heading := headWayOut
 		for n, step := range r.Steps {

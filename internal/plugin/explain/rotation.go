@@ -28,7 +28,7 @@ type Rotation struct {
 // rotation returns the rotation, nil for none.
 func rotation(in Input) *Rotation {
 	s, r := in.Observation, in.Observation.Rotation
-	if r == nil || s.ControlPlane.Deleting || s.Cluster.Deleting {
+	if r == nil || s.IsDeleted() {
 		return nil
 	}
 	out := &Rotation{Name: r.Name, What: r.What, Step: r.Step, Started: r.Started}

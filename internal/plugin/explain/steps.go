@@ -28,7 +28,7 @@ type Leaving struct {
 // leaving returns the deleted Machine that leaves now. The result is nil when
 // none leaves, and when all servers are being deleted.
 func leaving(s model.Observation, d model.Decision) *Leaving {
-	if s.ControlPlane.Deleting || s.Cluster.Deleting || s.Restore != nil {
+	if s.IsDeleted() || s.Restore != nil {
 		return nil
 	}
 	var queued []string

@@ -16,6 +16,7 @@ const (
 	mostBlockingObjects = 4
 	mostBlockers        = 3
 	mostOptions         = 3
+	mostWaits           = 2
 	// mostDetail is the maximum length of the Machine controller's own text.
 	mostDetail = 200
 )
@@ -29,6 +30,20 @@ const indent = 12
 func (p *page) line(heading, format string, args ...any) {
 	text := Printable(strings.TrimSpace(fmt.Sprintf(format, args...)))
 	fmt.Fprintf(&p.Builder, "%-*s%s\n", indent, heading, text)
+}
+
+// atMost yields the first items of a list, and then writes a line with the number of the others.
+func atMost[T any](p *page, most int, items []T) func(yield func(int, T) bool) {
+	return func(yield func(int, T) bool) {
+		for i, item := range items[:min(most, len(items))] {
+			if !yield(i, item) {
+				return
+			}
+		}
+		if len(items) > most {
+			p.line("", "and %d more", len(items)-most)
+		}
+	}
 }
 
 // Text returns the Explanation for a terminal.
@@ -89,22 +104,14 @@ func (e Explanation) writeHealth(p *page) {
 	if e.Quorum != "" {
 		p.line(headEtcd, "%s", e.Quorum)
 	}
-	for i, r := range e.UnhealthyMembers {
-		if i == mostBlockers {
-			p.line("", "and %d more", len(e.UnhealthyMembers)-i)
-			break
-		}
+	for _, r := range atMost(p, mostBlockers, e.UnhealthyMembers) {
 		lag := ""
 		if r.Lag > model.MaxLag {
 			lag = fmt.Sprintf(" (%d entries)", r.Lag)
 		}
 		p.line("", "%s %s%s", r.label(), cut(r.Health, mostDetail), lag)
 	}
-	for i, text := range e.UnhealthyComponents {
-		if i == mostBlockers {
-			p.line("", "and %d more", len(e.UnhealthyComponents)-i)
-			break
-		}
+	for _, text := range atMost(p, mostBlockers, e.UnhealthyComponents) {
 		p.line(headUnhealthy, "%s", cut(text, mostDetail))
 	}
 	for _, text := range e.Health {
@@ -180,11 +187,7 @@ func (e Explanation) writeWaits(p *page) {
 		}
 		p.line(heading, "%s [rule %s]", e.Action, e.Rule)
 	}
-	for i, w := range e.Waits {
-		if i > 1 {
-			p.line("", "and %d more", len(e.Waits)-i)
-			break
-		}
+	for i, w := range atMost(p, mostWaits, e.Waits) {
 		rule := ""
 		if w.Rule != "" {
 			rule = " [rule " + w.Rule + "]"
@@ -196,11 +199,7 @@ func (e Explanation) writeWaits(p *page) {
 		if !e.takesAdvice() {
 			continue
 		}
-		for n, b := range w.Blockers {
-			if n == mostBlockers {
-				p.line("", "and %d more", len(w.Blockers)-n)
-				break
-			}
+		for _, b := range atMost(p, mostBlockers, w.Blockers) {
 			p.line(e.blockedBy(slices.Contains(w.Stuck, b.Name)), "%s %s%s: %s", b.Kind, b.Name, since(b.Since, e.Now), b.Unblock)
 		}
 	}
@@ -222,11 +221,7 @@ func (e Explanation) brief(message string) string {
 }
 
 func (e Explanation) writeBlockingObjects(p *page) {
-	for i, o := range e.BlockingObjects {
-		if i == mostBlockingObjects {
-			p.line("", "and %d more", len(e.BlockingObjects)-i)
-			break
-		}
+	for _, o := range atMost(p, mostBlockingObjects, e.BlockingObjects) {
 		name := o.Name
 		if slices.ContainsFunc(e.BlockingObjects, func(other BlockingObject) bool { return other.Name == o.Name && other.Machine != o.Machine }) {
 			name += " of Machine " + o.Machine

@@ -1,6 +1,7 @@
 package forecast
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
@@ -65,9 +66,7 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 // completeChange adds to a Machine what the model does not know of changes in place.
 func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
 	h := f.history[m.Name]
-	if h.version != "" {
-		m.Version = h.version
-	}
+	m.Version = cmp.Or(h.version, m.Version)
 	if h.version != "" && was.UpToDate() && f.world.Servers[slices.Index(f.names.Machine[:], m.Name)].Outdated {
 		m.Outdated = []string{previousChange}
 	}

@@ -275,7 +275,6 @@ func (f *forecaster) complete(m *model.Machine) {
 
 // NeedsHealth reports whether a Forecast depends on the Nodes and the etcd members of the present servers.
 func NeedsHealth(s *model.Observation) bool {
-	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
 	hasStarted := s.ControlPlane.Initialized && len(s.Machines) > 0
-	return hasStarted && !isDeleted && s.Restore == nil
+	return hasStarted && !s.IsDeleted() && s.Restore == nil
 }

@@ -2,7 +2,10 @@ package inspect
 
 import (
 	"context"
+	"slices"
 	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/record"
@@ -39,12 +42,9 @@ func awaitsRestoredServer(sc *scope.Scope) bool {
 	if !sc.Operation.Is(record.Restores) || sc.ControlPlane.Annotations[controlplanev1.RestoreAnnotation] != sc.Operation.Name {
 		return false
 	}
-	for _, m := range sc.Machines {
-		if m.Annotations[controlplanev1.RestoreAnnotation] == sc.Operation.Name && m.Status.NodeRef.IsDefined() {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(sc.Machines.UnsortedList(), func(m *clusterv1.Machine) bool {
+		return m.Annotations[controlplanev1.RestoreAnnotation] == sc.Operation.Name && m.Status.NodeRef.IsDefined()
+	})
 }
 
 // onlyServerRestarts reports whether the only server applies a change within the expected time.

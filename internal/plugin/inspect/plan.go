@@ -94,12 +94,8 @@ func (o *Outlook) addSteps(v *Seen) error {
 	if progresses && len(o.Waits) > 0 && !slices.ContainsFunc(o.Waits, func(w model.Wait) bool { return w.NeedsOperator }) {
 		o.Unfinished = "the steps end at a wait that may pass"
 	}
-	for _, m := range v.Observation.Machines {
-		if !m.UpToDate() {
-			o.outdated++
-		}
-	}
-	o.outdated = min(o.outdated, v.Observation.ControlPlane.Replicas-o.Totals.ChangedInPlace)
+	outdated := v.Observation.CountMachines(func(m model.Machine) bool { return !m.UpToDate() })
+	o.outdated = min(outdated, v.Observation.ControlPlane.Replicas-o.Totals.ChangedInPlace)
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -48,9 +49,7 @@ func (p Proposal) apply(ctx context.Context, stored *controlplanev1.RKE2ControlP
 			return nil, err
 		}
 	}
-	if p.Version != "" {
-		changed.Spec.Version = p.Version
-	}
+	changed.Spec.Version = cmp.Or(p.Version, changed.Spec.Version)
 	if p.Replicas != nil {
 		changed.Spec.Replicas = p.Replicas
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -26,13 +27,7 @@ var subjects = map[controlplanev1.RotationSubject]string{
 }
 
 // Subjects returns the words for what can be rotated.
-func Subjects() (words []string) {
-	for _, word := range subjects {
-		words = append(words, word)
-	}
-	slices.Sort(words)
-	return words
-}
+func Subjects() []string { return slices.Sorted(maps.Values(subjects)) }
 
 // ParseSubject returns the subject for one of the Subjects, or for a value of spec.what.
 func ParseSubject(text string) (controlplanev1.RotationSubject, error) {

@@ -193,6 +193,5 @@ func words(o *environment.ObservedState) string {
 
 // IsGap reports whether an error is a Gap.
 func IsGap(err error) bool {
-	var g Gap
-	return errors.As(err, &g)
+	return errors.As(err, new(Gap))
 }

@@ -1,5 +1,7 @@
 package environment
 
+import "slices"
+
 // Worlds returns every World that a first ObservedState may show. What an
 // ObservedState does not show is taken for healthy unless there is a sign of a
 // failure.
@@ -108,12 +110,7 @@ func (o *ObservedState) observed(s, seen *VisibleServer) VisibleServer {
 }
 
 func (v *View) reachesMember() bool {
-	for i := range v.Servers {
-		if v.Servers[i].Response != NoPath {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Response != NoPath })
 }
 
 // Split returns the part of the ObservedState that comes from some sources, and

@@ -1,6 +1,7 @@
 package environment
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -29,7 +30,7 @@ func ObservedStateOf(s *model.Observation, before *ObservedState) (*ObservedStat
 	}
 	out := &ObservedState{of: everySource, View: View{
 		Replicas: uint8(s.ControlPlane.Replicas), Surge: uint8(s.ControlPlane.MaxSurge),
-		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.ControlPlane.Deleting || s.Cluster.Deleting,
+		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.IsDeleted(),
 		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known, Placeholder: s.Etcd.Placeholder != 0,
 	}}
 	out.View.Operation = operationOf(s.Operation)
@@ -51,10 +52,7 @@ func ObservedStateOf(s *model.Observation, before *ObservedState) (*ObservedStat
 	}
 	for i := range s.Etcd.Members.Value {
 		m := &s.Etcd.Members.Value[i]
-		name := out.nameOf(m, before)
-		if owner := unnamedOwner(s, m); owner != "" {
-			name = owner
-		}
+		name := cmp.Or(unnamedOwner(s, m), out.nameOf(m, before))
 		at, err := out.index(name, before)
 		if err != nil {
 			return nil, err
@@ -88,12 +86,7 @@ func unnamedOwner(s *model.Observation, member *model.Member) string {
 }
 
 func anyNodeKnown(s *model.Observation) bool {
-	for i := range s.Machines {
-		if s.Machines[i].Node.Known {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return m.Node.Known })
 }
 
 // nameOf returns the name of the member's server: that of its Machine, or the
@@ -176,22 +169,10 @@ func (o *ObservedState) machine(s *model.Observation, m *model.Machine) VisibleS
 
 // phaseOf returns the phase in the terms of the model.
 func phaseOf(p model.Phase) Phase {
-	switch p {
-	case model.PhaseWaitingForPreDrain:
-		return WaitingForPreDrain
-	case model.PhaseDraining:
-		return Draining
-	case model.PhaseWaitingForVolumes:
-		return WaitingForVolumes
-	case model.PhaseWaitingForPreTerm:
-		return WaitingForPreTerminate
-	case model.PhaseDeletingInfra:
-		return DeletingHost
-	case model.PhaseDeletingBootstrap, model.PhaseDeletingNode, model.PhaseDeletionCompleted:
+	if p == model.PhaseDeletingBootstrap || p == model.PhaseDeletionCompleted {
 		return DeletingNode
-	default:
-		return NotBegun
 	}
+	return Phase(max(0, slices.Index(phases[:], p)))
 }
 
 // addNode adds what the Observation shows of a Node.
@@ -211,10 +192,8 @@ func addNode(out *Server, s *model.Observation, n *model.Node) {
 	default:
 		out.Excluded = JustExcluded
 	}
-	if !n.RemovalRequested {
-		return
-	}
 	switch {
+	case !n.RemovalRequested:
 	case n.RemovalRequestedFor >= plan.RemovalTimeout:
 		out.Removal = RemovalTimeoutPassed
 	default:

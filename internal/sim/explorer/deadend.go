@@ -1,5 +1,7 @@
 package explorer
 
+import "slices"
+
 // graph holds the successors of each state by moves that are progress, in the
 // order in which the states were expanded.
 type graph struct {
@@ -109,11 +111,4 @@ func (m marks) set(id uint32) {
 	*word |= bit
 }
 
-func (m marks) any(ids []uint32) bool {
-	for _, id := range ids {
-		if m.has(id) {
-			return true
-		}
-	}
-	return false
-}
+func (m marks) any(ids []uint32) bool { return slices.ContainsFunc(ids, m.has) }

@@ -112,21 +112,14 @@ func New(s Settings) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, err := minio.New(or(s.Endpoint, DefaultEndpoint), &minio.Options{
-		Creds: s.credentials(), Secure: !s.Insecure, Region: or(s.Region, defaultRegion),
+	client, err := minio.New(cmp.Or(s.Endpoint, DefaultEndpoint), &minio.Options{
+		Creds: s.credentials(), Secure: !s.Insecure, Region: cmp.Or(s.Region, defaultRegion),
 		BucketLookup: s.lookup(), Transport: limited{transport}, MaxRetries: retries,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("invalid S3 endpoint %q: %w", s.Endpoint, err)
 	}
 	return &Bucket{client: client, name: s.Bucket, folder: s.Folder}, nil
-}
-
-func or(value, fallback string) string {
-	if value == "" {
-		return fallback
-	}
-	return value
 }
 
 func (s Settings) credentials() *credentials.Credentials {

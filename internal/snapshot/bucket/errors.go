@@ -40,8 +40,7 @@ func (b *Bucket) failed(what, name string, err error) error {
 func classify(err error) error {
 	var response minio.ErrorResponse
 	if !errors.As(err, &response) {
-		var network net.Error
-		if errors.As(err, &network) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errStalled) {
+		if errors.As(err, new(net.Error)) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errStalled) {
 			return fmt.Errorf("%w: %w", ErrUnreachable, err)
 		}
 		return err

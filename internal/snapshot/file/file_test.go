@@ -44,7 +44,7 @@ func TestSnapshotOfRKE2(t *testing.T) {
 		{Name: "demo-workers-xjdjv-7kgpt", Machine: "demo-workers-xjdjv-7kgpt", Release: "v1.36.3+rke2r1"},
 		{Name: "demo-xxkc6", Machine: "demo-xxkc6", Release: "v1.36.3+rke2r1", Server: true},
 	}))
-	g.Expect(facts.TokenHash).To(Equal(file.TokenHash(token)))
+	g.Expect(facts.TokenHash).To(Equal(secrets.TokenHash(token)))
 	g.Expect(facts.EtcdVersion).To(Equal("3.6.0"))
 	g.Expect(facts.ClusterID).To(HaveLen(36))
 	g.Expect(facts.Revision).To(BeNumerically(">", facts.Keys))
@@ -59,7 +59,7 @@ func TestSnapshotOfRKE2(t *testing.T) {
 	t.Log("another token does not open the snapshot, and the hash tells which one does")
 	identity, err = facts.Open("another")
 	g.Expect(err).To(MatchError(file.ErrWrongToken))
-	g.Expect(facts.TokenHash).To(Equal(file.TokenHash("K10abc::server:" + token)))
+	g.Expect(facts.TokenHash).To(Equal(secrets.TokenHash("K10abc::server:" + token)))
 	g.Expect(identity).To(BeZero())
 }
 
@@ -133,7 +133,7 @@ func TestExactlyOneCluster(t *testing.T) {
 	}
 	g.Expect(inspect()).To(MatchError(file.ErrNoIdentity))
 	t.Log("the key is a lock while the first server creates the data")
-	put("/bootstrap/" + file.TokenHash(token))
+	put("/bootstrap/" + secrets.TokenHash(token))
 	g.Expect(inspect()).To(MatchError(file.ErrNoIdentity))
 	put("/bootstrap/0123456789ab")
 	g.Expect(inspect()).To(MatchError(ContainSubstring("found 2")))

@@ -14,12 +14,6 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// TokenHash returns the hash by which RKE2 names the token that opens a snapshot:
-// in the key of the bootstrap data, in the metadata of files in S3, and in the
-// annotation etcd.rke2.cattle.io/snapshot-token-hash. The hash is empty for an
-// invalid token.
-func TokenHash(token string) string { return secrets.TokenHash(token) }
-
 // sharedFiles are the bootstrap data of a cluster by name.
 type sharedFiles map[string]struct {
 	Timestamp json.RawMessage `json:",omitempty"`
@@ -33,7 +27,7 @@ const usersFile = "PasswdFile"
 // with a key that is derived from the token's password
 // (k3s-io/k3s: pkg/cluster/encrypt.go).
 func unseal(sealed []byte, token, hash string) (files sharedFiles, password string, err error) {
-	if password, err = secrets.Password(token); err != nil || TokenHash(token) != hash {
+	if password, err = secrets.Password(token); err != nil || secrets.TokenHash(token) != hash {
 		return nil, "", ErrWrongToken
 	}
 	plain, err := decrypt(sealed, password)

@@ -40,7 +40,7 @@ type Facts struct {
 	// ClusterID is the UID of the namespace kube-system, which identifies the
 	// cluster. Empty if the namespace can't be read.
 	ClusterID string
-	// TokenHash is the hash of the token that opens the snapshot. See TokenHash.
+	// TokenHash is the hash of the token that opens the snapshot. See secrets.TokenHash.
 	TokenHash string
 	// Sealed are RKE2's encrypted bootstrap data. See Open.
 	Sealed []byte

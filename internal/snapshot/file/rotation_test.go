@@ -7,6 +7,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/file"
 )
 
@@ -29,7 +30,7 @@ func TestSnapshotDuringARotationOfTheToken(t *testing.T) {
 	put := func(token string, plain []byte) {
 		sealed, err := file.Seal(plain, token)
 		m.Expect(err).NotTo(HaveOccurred())
-		m.put("/bootstrap/"+file.TokenHash(token), sealed)
+		m.put("/bootstrap/"+secrets.TokenHash(token), sealed)
 	}
 	expect := func(token, agent string, sameBytes bool) {
 		t.Helper()
@@ -39,7 +40,7 @@ func TestSnapshotDuringARotationOfTheToken(t *testing.T) {
 		m.Expect(facts.Prepare(t.Context(), token, saved, prepared)).To(Succeed())
 		copied := m.inspect(prepared)
 		m.Expect(copied.Keys).To(Equal(1))
-		m.Expect(copied.TokenHash).To(Equal(file.TokenHash(token)))
+		m.Expect(copied.TokenHash).To(Equal(secrets.TokenHash(token)))
 		m.Expect(file.Decrypt(copied.Sealed, token)).To(MatchJSON(content(token, agent)))
 		m.Expect(string(copied.Sealed) == string(facts.Sealed)).To(Equal(sameBytes))
 	}
@@ -47,7 +48,7 @@ func TestSnapshotDuringARotationOfTheToken(t *testing.T) {
 	put(from, content(from, from))
 	put(to, content(from, from))
 	expect(from, from, true)
-	m.delete("/bootstrap/" + file.TokenHash(from))
+	m.delete("/bootstrap/" + secrets.TokenHash(from))
 	expect(to, to, false)
 	put(to, content(from, "workers"))
 	expect(to, "workers", false)

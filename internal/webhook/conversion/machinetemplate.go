@@ -131,8 +131,7 @@ func seconds(d *metav1.Duration) *int32 {
 	if d.Duration%time.Second > 0 {
 		whole++
 	}
-	fitting := int32(min(max(whole, math.MinInt32), math.MaxInt32))
-	return &fitting
+	return new(int32(min(max(whole, math.MinInt32), math.MaxInt32)))
 }
 
 func duration(seconds *int32) *metav1.Duration {

@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -92,10 +93,7 @@ func userDataSetsHostname(text string, format bootstrapv1.Format) bool {
 		return false
 	}
 	if format != bootstrapv1.Ignition {
-		name := document.Hostname
-		if name == "" {
-			name = document.FQDN
-		}
+		name := cmp.Or(document.Hostname, document.FQDN)
 		return !document.PreserveHostname && isFixed(name)
 	}
 	for _, f := range document.Storage.Files {

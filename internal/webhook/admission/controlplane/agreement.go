@@ -66,10 +66,7 @@ func target(ref *corev1.ObjectReference, namespace string) string {
 	if ref == nil {
 		return ""
 	}
-	if ref.Namespace != "" {
-		namespace = ref.Namespace
-	}
-	return namespace + "/" + ref.Name
+	return cmp.Or(ref.Namespace, namespace) + "/" + ref.Name
 }
 
 // changeOfAgreement rejects changes that a rollout can't apply. Before the first

@@ -1,7 +1,6 @@
 package controlplane
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -32,11 +31,6 @@ func Default(spec *controlplanev1.RKE2ControlPlaneSpec) {
 func DefaultTemplate(spec *controlplanev1.RKE2ControlPlaneTemplateResourceSpec) {
 	bootstrap.Default(&spec.RKE2ConfigSpec)
 	defaultRolloutType(&spec.RolloutStrategy)
-}
-
-// adopted reports whether another provider may have stored a control plane of any API version.
-func adopted(cp metav1.Object) bool {
-	return cp.GetAnnotations()[controlplanev1.FirstServerByAnnotation] != controlplanev1.FirstServerByDrover
 }
 
 func defaultRolloutType(strategy **controlplanev1.RolloutStrategy) {

@@ -8,6 +8,7 @@ import (
 
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
@@ -30,7 +31,7 @@ func SetupUnsetWithManager(mgr ctrl.Manager) error {
 			Empty: func() *controlplanev1beta1.RKE2ControlPlane { return &controlplanev1beta1.RKE2ControlPlane{} }, Converted: true,
 			// Only the webhook of the request's version can give up the ownership of a formatted value.
 			Keep: func(stored, object *controlplanev1beta1.RKE2ControlPlane) finding.List {
-				return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec, adopted(stored))
+				return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec, desired.Adopted(stored))
 			},
 		}),
 		serve.Register(mgr, serve.Kind[*controlplanev1beta1.RKE2ControlPlaneTemplate]{
