@@ -20,7 +20,7 @@ cache=${XDG_CACHE_HOME:-$HOME/.cache}/drover-lint
 export GOLANGCI_LINT_CACHE=$cache/entries
 mkdir -p "$GOLANGCI_LINT_CACHE"
 exec 9>"$cache/lock"
-flock 9
+flock --nonblock 9 || { echo "waiting until another checkout is linted"; flock 9; }
 previous=$(cat "$cache/checkout" 2>/dev/null || true)
 if [ -n "$previous" ] && [ "$previous" != "$root" ]; then
 	{ grep -rlFZ "$previous/" "$GOLANGCI_LINT_CACHE" || [ $? -eq 1 ]; } | xargs -0 rm -f
@@ -36,6 +36,10 @@ fi
 # Go knows one module at a time.
 declare -A groups
 for directory in "${directories[@]}"; do
+	if [ ! -d "$root/$directory" ] || [[ $directory == /* ]]; then
+		echo "$directory is no directory of the repository. Name it from the root, as in internal/plan." >&2
+		exit 2
+	fi
 	module=$directory
 	until [ -e "$module/go.mod" ]; do module=$(dirname "$module"); done
 	if [[ $directory =~ $heavy ]]; then module=heavy; fi

@@ -4,8 +4,9 @@
 set -euo pipefail
 list=$1
 shift
-root=$(cd "$(dirname "$0")/.." && pwd)
-names=$(awk -F '\t' -v directory="${PWD#"$root"/}" '$1 == directory { print $2 }' "$list" | sort -u | paste -sd '|')
+root=$(cd "$(dirname "$0")/.." && pwd -P)
+here=$(pwd -P)
+names=$(awk -F '\t' -v directory="${here#"$root"/}" '$1 == directory { print $2 }' "$list" | sort -u | paste -sd '|')
 case $names in
 '')
 	echo "$list has no test of $PWD" >&2

@@ -26,7 +26,9 @@ trap 'rm -f "$DROVER_TEST_LEFT_OUT"' EXIT
 mkdir -p "$(dirname "$list")"
 result=0
 scripts/progress.sh "compiling and testing ${#quick[@]} packages" go test -short "$@" "${quick[@]}" || result=$?
-sort -u "$DROVER_TEST_LEFT_OUT" | while read -r line; do echo "${line#"$PWD"/}"; done >"$list"
+sort -u "$DROVER_TEST_LEFT_OUT" | while IFS=$'\t' read -r directory rest; do
+	printf '%s\t%s\n' "$(realpath --relative-to=. "$directory")" "$rest"
+done >"$list"
 single=$(wc -l <"$list")
 printf '%s\t*\tneeds an API server or built binaries\n' "${whole[@]}" >>"$list"
 find lab -name '*_test.go' -printf '%h\t*\tpart of the lab\n' | sort -u >>"$list"

@@ -6,6 +6,10 @@ cd "$(dirname "$0")/.."
 
 api=() product=() suites=() lab=()
 while read -r directory; do
+	if [ -n "$directory" ] && [[ ! -d $directory || $directory == tools/* ]]; then
+		echo "$directory is no directory of the modules in ., api and lab." >&2
+		exit 2
+	fi
 	case $directory in
 	'' | lab/scenarios | lab/conformance | lab/conformance/*) ;;
 	api/*) api+=("./${directory#api/}") ;;

@@ -26,6 +26,7 @@ var repository = map[string]string{
 	"internal/plan/sh/task.sh":     "true",
 	"internal/plan/plan_test.go":   `package plan_test; const page = "../../docs/" + "plan.md"`,
 	"internal/other/other_test.go": `package other; import _ "example.com/p/test/support/server"`,
+	"internal/stale/a_test.go":     `package stale; import _ "example.com/p/internal/gone"`,
 	"cmd/drover/main.go":           `package main; import _ "example.com/p/internal/plan"`,
 
 	"test/support/server/server.go": `package server; import "path/filepath"; var crds = filepath.Join(root, "config", "crd")`,
@@ -40,11 +41,13 @@ func TestWhatDependsOnAFile(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	for name, content := range repository {
 		g.Expect(os.MkdirAll(filepath.Dir(name), 0o755)).To(Succeed())
+		content = strings.ReplaceAll(content, "example.com/p", strings.TrimSuffix(repositoryPath, "/"))
 		g.Expect(os.WriteFile(name, []byte(content), 0o644)).To(Succeed())
 	}
 	for file, want := range map[string]struct{ lint, test string }{
 		"internal/model/model.go":         {"cmd/drover internal/model internal/plan lab/infra", "internal/model internal/plan lab/infra test/manual test/scale"},
 		"internal/model/deleted.go":       {"cmd/drover internal/model internal/plan lab/infra", "internal/model internal/plan lab/infra test/manual test/scale"},
+		"internal/gone/gone.go":           {"internal/stale", "internal/stale test/manual"},
 		"internal/model/model_test.go":    {"internal/model", "internal/model test/manual"},
 		"internal/model/testdata/a b.txt": {"", "internal/model test/manual"},
 		"internal/plan/sh/task.sh":        {"cmd/drover internal/plan", "internal/plan test/manual test/scale"},

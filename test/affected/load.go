@@ -22,6 +22,9 @@ type listed struct {
 	GoFiles, TestGoFiles, XTestGoFiles []string
 }
 
+// repositoryPath begins the import path of each package of the repository.
+const repositoryPath = "github.com/drover-project/drover/"
+
 // buildTags are those of .golangci.yaml.
 const buildTags = "chart,history,host,recipes,release,ui"
 
@@ -84,7 +87,12 @@ func (g graph) addModule(ctx context.Context, module string) error {
 func (g graph) reach(imports []string) []*goPackage {
 	var found []*goPackage
 	for queue := slices.Clone(imports); len(queue) > 0; queue = queue[1:] {
-		if p := g.packages[queue[0]]; p != nil && !slices.Contains(found, p) {
+		p := g.packages[queue[0]]
+		directory, isOwn := strings.CutPrefix(queue[0], repositoryPath)
+		switch {
+		case p == nil && isOwn: // deleted or renamed, so that its importers no longer compile
+			found = append(found, &goPackage{directory: directory})
+		case p != nil && !slices.Contains(found, p):
 			found = append(found, p)
 			queue = append(queue, g.sources[queue[0]].Imports...)
 		}

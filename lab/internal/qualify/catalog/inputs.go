@@ -23,7 +23,7 @@ var (
 	// The files of modules stand for the binaries of other projects.
 	lab = qualify.Input{
 		Name: "lab", Module: "lab", Packages: []string{"./cmd/lab", "./cmd/kube"},
-		Files: []string{"lab/go.mod", "lab/api/crds", "lab/providers", "tools/go.mod", "tools/s3", "tools/metal3"},
+		Files: []string{"lab/go.mod", "lab/api/crds", "lab/providers", "tools", ":!tools/lint", ":!tools/vuln"},
 		Provides: []string{
 			"bin/lab", "bin/kube", "bin/capi-core", "bin/clusterctl", "bin/versitygw", "bin/capm3", "bin/providers",
 		},
