@@ -255,7 +255,7 @@ unit: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests that
 	@$(LIST_SKIPPED)
 
 # The race detector needs cgo, and compiles all dependencies once more. The large explorations would take hours with it.
-RACE_TEST = CGO_ENABLED=1 go test -race $(TEST_FLAGS)
+RACE_TEST = CGO_ENABLED=1 go test -race $(TEST_FLAGS) -timeout 4h
 
 .PHONY: race
 race: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests of the packages with goroutines or locks with the race detector

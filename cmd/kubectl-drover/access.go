@@ -18,6 +18,12 @@ import (
 	"github.com/drover-project/drover/internal/plugin/permission"
 )
 
+// Log lines of libraries would disturb the output, and errors are returned anyway. klog has no lock for its logger.
+func init() {
+	log.SetLogger(logr.Discard())
+	klog.SetLogger(logr.Discard())
+}
+
 // access is the kubeconfig, chosen by the rules of kubectl.
 type access struct {
 	rules     *clientcmd.ClientConfigLoadingRules
@@ -70,9 +76,6 @@ func recorded(config *rest.Config) (*rest.Config, *permission.Recorder) {
 // load returns the chosen management cluster, and the key of a Cluster in the chosen
 // namespace. The name may have the form NAMESPACE/NAME, which the commands print.
 func (a *access) load(cluster string) (*rest.Config, client.ObjectKey, error) {
-	// Log lines of libraries would disturb the output. Errors are returned anyway.
-	log.SetLogger(logr.Discard())
-	klog.SetLogger(logr.Discard())
 	kubeconfig := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(a.rules, &a.overrides)
 	config, err := kubeconfig.ClientConfig()
 	if err != nil {

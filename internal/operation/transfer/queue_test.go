@@ -168,7 +168,11 @@ func TestProcesses(t *testing.T) {
 		}
 		a, again, b, c := read(DryRun, "a"), read(DryRun, "a"), read(Snapshot, "b"), read(DryRun, "c")
 		restore := read(Restore, "d")
-		reading := func() []bool { return []bool{a.reads, again.reads, b.reads, c.reads, restore.reads} }
+		reading := func() []bool {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			return []bool{a.reads, again.reads, b.reads, c.reads, restore.reads}
+		}
 		g.Expect(reading()).To(gomega.Equal([]bool{true, false, true, false, false}))
 		<-time.After(patience)
 		synctest.Wait()

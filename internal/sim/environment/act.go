@@ -73,7 +73,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 }
 
 // carryOut has no default, so that the linter finds a Verb that has no effect.
-func (w *World) carryOut(c Choice, on, to int) outcome {
+func (w *World) carryOut(c Choice, on, to int) outcome { //nolint:funlen // one switch
 	switch c.Verb {
 	case Create:
 		if c.Restored {
