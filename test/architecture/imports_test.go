@@ -24,7 +24,7 @@ const module = "github.com/drover-project/drover/"
 // clock.
 var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
-	"internal/sim/environment", "internal/sim/explorer", "test/sim/storytest",
+	"internal/sim/environment", "internal/sim/explorer", "test/support/storytest",
 	"internal/plan/worker", "test/sim/workers", "internal/wave", "test/sim/waves", "test/support/reach",
 	"internal/plan/remediation", "test/sim/remediations", "internal/release", "internal/input/effective",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
@@ -60,7 +60,7 @@ var prohibitions = []prohibition{
 		why: "reports and admission read no workload cluster",
 	},
 	{
-		from: []string{"internal/sim", "test/sim"},
+		from: []string{"internal/sim", "test/sim", "test/support/storytest"},
 		to:   []string{"internal/quorum"},
 		why:  "the model counts votes by itself, so that a mistake in quorum shows",
 	},
@@ -117,10 +117,12 @@ type listed struct {
 	Imports    []string
 	Deps       []string
 	GoFiles    []string
+
+	TestImports, XTestImports []string
 }
 
 // goList runs only once, because it reads all dependencies.
-var goList = sync.OnceValues(exec.Command("go", "list", "-deps=false", "-json=ImportPath,Dir,Imports,Deps,GoFiles", "../../...").Output)
+var goList = sync.OnceValues(exec.Command("go", "list", "-deps=false", "-json=ImportPath,Dir,Imports,TestImports,XTestImports,Deps,GoFiles", "../../...").Output)
 
 func list(t *testing.T) []listed {
 	t.Helper()
@@ -286,6 +288,17 @@ func TestPurePackagesHaveNoClock(t *testing.T) {
 				}
 				return true
 			})
+		}
+	}
+}
+
+func TestOnlyTestSupportServesOtherPackages(t *testing.T) {
+	for _, p := range list(t) {
+		for _, imported := range slices.Concat(p.Imports, p.TestImports, p.XTestImports) {
+			isSuite := inTestDirectory(imported) && !strings.HasPrefix(imported, module+"test/support/")
+			if isSuite && imported != p.ImportPath {
+				t.Errorf("%s imports the suite %s: move what both need to test/support", p.ImportPath, imported)
+			}
 		}
 	}
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/sim/storytest"
 	"github.com/drover-project/drover/test/support/need"
 	"github.com/drover-project/drover/test/support/reporttest"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 var deletion = regexp.MustCompile(`(not |never )?delete (the |its |their |a )?(only |paused |worker )?(Machines?|hosts)\b`)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/sim/storytest"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 const previous, patch, minor = "v1.35.7+rke2r1", "v1.35.8+rke2r1", "v1.36.3+rke2r1"

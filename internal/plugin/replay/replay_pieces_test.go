@@ -7,7 +7,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/sim/storytest"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 // Nodes and members are read one after the other. A step in between shows in

@@ -9,7 +9,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/sim/storytest"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 // observed is one observation of a story.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/drover-project/drover/internal/sim/environment"
 	"github.com/drover-project/drover/internal/trace"
-	"github.com/drover-project/drover/test/sim/storytest"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 // The file has the format and the decisions of release f8f0bc6, in its model: the restore of a

@@ -6,7 +6,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/sim/environment"
-	"github.com/drover-project/drover/test/sim/storytest"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 func rotationOf(subject environment.Subject, servers int) environment.Start {

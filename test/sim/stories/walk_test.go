@@ -1,4 +1,4 @@
-package storytest
+package stories
 
 import (
 	"flag"
@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 // TestWalks goes at random through control planes that are too large to be
@@ -32,12 +33,12 @@ func TestWalks(t *testing.T) {
 			o.Budget[f] = 0
 		}
 		o.ClientPorts = o.Budget[environment.BadChange] > 0 // a bad change can stop kubelets
-		walk(t, NewStage(o))
+		walk(t, storytest.NewStage(o))
 	})
 }
 
 // walk lets the story begin at random, and then waits for its end.
-func walk(t *rapid.T, s *Stage) {
+func walk(t *rapid.T, s *storytest.Stage) {
 	s.FailuresDuringRemoval = false
 	var told []string
 	tell := func(line string) { told = append(told, line) }

@@ -1,4 +1,4 @@
-package storytest
+package stories
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 // broken begins the line of a story in which an invariant is broken, and declares
@@ -32,7 +33,7 @@ const (
 //	goal                            reports whether the servers match the spec
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "../../../internal/sim/stories", func(t *testing.T, path string) {
-		var stage *Stage
+		var stage *storytest.Stage
 		found := false
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd == "start" {
@@ -43,7 +44,7 @@ func TestStories(t *testing.T) {
 				d.Fatalf(t, "a story begins with start")
 			}
 			told, err := play(t, stage, d)
-			if breach := Breach(""); errors.As(err, &breach) {
+			if breach := storytest.Breach(""); errors.As(err, &breach) {
 				told, found = append(told, broken+err.Error()), true
 			} else if err != nil {
 				d.Fatalf(t, "%v", err)
@@ -60,7 +61,7 @@ func TestStories(t *testing.T) {
 	})
 }
 
-func start(t *testing.T, d *datadriven.TestData) *Stage {
+func start(t *testing.T, d *datadriven.TestData) *storytest.Stage {
 	o := environment.Start{AtRest: !d.HasArg("outdated"), Empty: d.HasArg("empty"), SnapshotBefore: d.HasArg("snapshot")}
 	d.ScanArgs(t, "servers", &o.Servers)
 	d.ScanArgs(t, "surge", &o.Surge)
@@ -77,11 +78,11 @@ func start(t *testing.T, d *datadriven.TestData) *Stage {
 	for i := range o.Budget {
 		o.Budget[i] = 7
 	}
-	return NewStage(o)
+	return storytest.NewStage(o)
 }
 
 // play carries out one command. The error is a broken invariant.
-func play(t *testing.T, s *Stage, d *datadriven.TestData) (told []string, err error) {
+func play(t *testing.T, s *storytest.Stage, d *datadriven.TestData) (told []string, err error) {
 	switch d.Cmd {
 	case "run":
 		var until []string
