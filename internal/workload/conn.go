@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -28,6 +29,8 @@ type conn struct {
 	// begun are the channels on which the kubelet has sent the port. The port is the
 	// first content of each channel.
 	begun [channels]bool
+	// writeDeadline is nil for none. The WebSocket lets only the goroutine that writes set its own.
+	writeDeadline atomic.Pointer[time.Time]
 }
 
 // Read implements net.Conn. If the kubelet reports why the connection failed,
@@ -98,6 +101,9 @@ func problemOf(text string) error {
 func (c *conn) Write(b []byte) (n int, err error) {
 	for n < len(b) {
 		part := b[n:min(n+frameSize, len(b))]
+		if deadline := c.writeDeadline.Load(); deadline != nil {
+			_ = c.Conn.SetWriteDeadline(*deadline) // never fails
+		}
 		message, err := c.NextWriter(websocket.BinaryMessage)
 		if err == nil {
 			_, err = message.Write([]byte{dataChannel})
@@ -122,6 +128,12 @@ func (c *conn) Close() error {
 	end := websocket.FormatCloseMessage(websocket.CloseNormalClosure, "")
 	_ = c.WriteControl(websocket.CloseMessage, end, time.Now().Add(closeTimeout))
 	return c.Conn.Close()
+}
+
+// SetWriteDeadline implements net.Conn. The deadline also ends a write that is blocked.
+func (c *conn) SetWriteDeadline(t time.Time) error {
+	c.writeDeadline.Store(&t)
+	return c.NetConn().SetWriteDeadline(t)
 }
 
 // SetDeadline implements net.Conn. After a deadline has passed, the connection
