@@ -82,7 +82,7 @@ $(BIN)/k3s/go.mod: scripts/k3s.sh lab/go.mod $(wildcard lab/k3s/*/*.go lab/k3s/*
 	@$(PROGRESS) "copying the source of k3s" scripts/k3s.sh $(BIN)/k3s
 
 # Go needs the copy for every command in lab.
-generate-pages lab providers repository qualify conformance-program $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
+generate-manifests generate-pages lab providers repository qualify conformance-program $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
 
 # The heavy parts are built once; they change only with their versions.
 $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod \
