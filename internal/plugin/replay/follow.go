@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/sim/environment"
 	"github.com/drover-project/drover/internal/trace"
 )
@@ -78,7 +77,7 @@ func readRecords(records *trace.Reader, out io.Writer, interrupted func() error,
 		case err == nil:
 			use(record)
 		case errors.Is(err, io.EOF) && skipped > 0:
-			return fmt.Errorf("%s skipped, first %w", explain.Plural(skipped, "line"), first)
+			return fmt.Errorf("%s skipped, first %w", plural(skipped, "line"), first)
 		case errors.Is(err, io.EOF):
 			return nil
 		case errors.Is(err, trace.ErrIncomplete):
@@ -124,7 +123,7 @@ func summary(out io.Writer, planes []*followed) error {
 	slices.SortStableFunc(planes, func(a, b *followed) int { return strings.Compare(a.name, b.name) })
 	unseen, gap := 0, false
 	for _, p := range planes {
-		records, match := explain.Plural(p.records, "record"), "match"
+		records, match := plural(p.records, "record"), "match"
 		if p.records == 1 {
 			match = "matches"
 		}
@@ -140,7 +139,7 @@ func summary(out io.Writer, planes []*followed) error {
 		}
 		if len(p.differences) > 0 {
 			_, _ = fmt.Fprintf(out, "  On %s of another release, today's planner would decide otherwise:\n  %s\n",
-				explain.Plural(len(p.differences), "record"), strings.Join(p.differences, "\n  "))
+				plural(len(p.differences), "record"), strings.Join(p.differences, "\n  "))
 		}
 	}
 	switch {
@@ -149,8 +148,15 @@ func summary(out io.Writer, planes []*followed) error {
 	case gap:
 		return ErrBroken
 	case unseen > 0:
-		return fmt.Errorf("%d of %s could not be checked", unseen, explain.Plural(len(planes), "control plane"))
+		return fmt.Errorf("%d of %s could not be checked", unseen, plural(len(planes), "control plane"))
 	default:
 		return nil
 	}
+}
+
+func plural(n int, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
 }
