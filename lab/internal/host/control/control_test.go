@@ -147,6 +147,39 @@ func TestQuestionsAndCommands(t *testing.T) {
 	<-lab.down
 }
 
+// endingLab closes the socket before Down returns, as a real lab can.
+type endingLab struct {
+	Lab
+	end      context.CancelFunc
+	answered <-chan struct{}
+}
+
+func (l endingLab) Down() {
+	l.end()
+	<-l.answered
+}
+
+func TestDownRespondsBeforeTheLabEnds(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "control.sock")
+	listener, err := Listen(t.Context(), path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, end := context.WithCancel(t.Context())
+	served := make(chan error, 1)
+	go func() {
+		served <- Serve(ctx, listener, endingLab{Lab: &fakeLab{}, end: end, answered: t.Context().Done()})
+	}()
+	client := NewClient(path)
+	defer client.Close()
+	if err := client.Down(t.Context()); err != nil {
+		t.Error(err)
+	}
+	if err := <-served; err != nil {
+		t.Error(err)
+	}
+}
+
 func TestRefusals(t *testing.T) {
 	client, _ := start(t)
 	ctx := t.Context()

@@ -61,7 +61,9 @@ func routes(lab Lab) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /dial", dial)
 	mux.HandleFunc("POST /down", func(w http.ResponseWriter, _ *http.Request) {
-		w.WriteHeader(http.StatusAccepted)
+		// The end closes this connection, and a client without a response kills the lab before the logs are kept.
+		w.WriteHeader(http.StatusNoContent)
+		_ = http.NewResponseController(w).Flush()
 		lab.Down()
 	})
 	mux.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) { answer(w, lab.Status(), nil) })
