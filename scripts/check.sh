@@ -3,6 +3,8 @@
 # Generates, lints and tests what depends on the difference between a commit and the work tree. BASE may be empty.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# An interrupted command exits like a failed one, and the script would go on with the next.
+trap 'exit 130' INT TERM
 base=${1:-$(git merge-base HEAD '@{upstream}' 2>/dev/null || echo HEAD)}
 shift
 if ! commit=$(git rev-parse --quiet --verify --end-of-options "$base^{commit}"); then

@@ -3,6 +3,8 @@
 # Lints the packages in these directories, or all packages. --deep also runs the slowest linters on the heavy packages.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# An interrupted command exits like a failed one, and the script would go on with the next.
+trap 'exit 130' INT TERM
 root=$PWD
 
 # These packages import 2,000 further packages of Kubernetes, k3s and Cluster API's specs.

@@ -3,6 +3,8 @@
 # Tests the packages in the directories, one in each line. Packages that need a lab or a build tag have their own make targets.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# An interrupted command exits like a failed one, and the script would go on with the next.
+trap 'exit 130' INT TERM
 
 api=() product=() suites=() lab=()
 while read -r directory; do
