@@ -17,8 +17,13 @@ func pathsIn(directory string, files []string) ([]string, error) {
 		if strings.HasPrefix(text, "../") {
 			found = append(found, path.Join(directory, text))
 		}
+		name := strings.TrimPrefix(path.Join("/", text), "/")
+		// A pattern such as *.md is meant for a directory that another string names.
+		if strings.HasPrefix(name, "*") {
+			return
+		}
 		if strings.ContainsAny(text, "/.") || text == "Makefile" {
-			found = append(found, strings.TrimPrefix(path.Join("/", text), "/"))
+			found = append(found, name)
 		}
 	}
 	for _, file := range files {
