@@ -69,10 +69,6 @@ func anyIsMadeOf(packages []*goPackage, file string) bool {
 
 // names reports whether a path in a test stands for a file. The path may be a directory, a pattern, or the end of a path.
 func names(name, file string) bool {
-	// A test joins this directory with the name of its page.
-	if name == "docs" {
-		return false
-	}
 	matches, _ := path.Match(name, file)
 	return matches || isBelow(file, name) || strings.HasSuffix(file, "/"+name)
 }
