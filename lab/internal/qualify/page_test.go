@@ -40,7 +40,7 @@ func TestThePageSaysWhatHasNotPassed(t *testing.T) {
 	for _, part := range []string{
 		"in 7 checks: 2 passed, 1 flaky, 1 failed, 3 not run.", "judge | 1 | 1 | 1 | 3 |",
 		"### Failed\n\n- `soak/3`: The cause is not known.\n", "- `soak/2`: A &lt;race>.\n",
-		"### Not run\n\n- `soak/4`: Needs root.\n- `soak/5`, `soak/6`: No run has come this far.\n",
+		"### Not run\n\n- `soak/4`: Needs root.\n- `soak/5`, `soak/6`: No run has come this far with the present product.\n",
 		"of 2027-01-01 to 2027-01-02", "\n\n- rke2: from source\n\n",
 	} {
 		g.Expect(r.page()).To(ContainSubstring(part))

@@ -57,7 +57,7 @@ func (r *Record) Why() string {
 	case len(r.Attempts) > 0:
 		return "An input has changed since the last pass."
 	}
-	return "No run has come this far."
+	return "No run has come this far with the present product."
 }
 
 // LacksCause reports whether a failure has no cause. The cause of one failure does not explain the next.
