@@ -236,7 +236,7 @@ lint lint-quick: shellcheck $(BIN)/golangci-lint $(BIN)/k3s/go.mod
 .PHONY: shellcheck
 shellcheck:
 	@command -v shellcheck >/dev/null || { echo "missing: shellcheck. Install the package shellcheck." >&2; exit 1; }
-	git ls-files -z '*.sh' | xargs -0 shellcheck .ci/run
+	{ git ls-files --cached --others --exclude-standard '*.sh'; git ls-files --deleted '*.sh'; } | sort | uniq -u | xargs -d '\n' shellcheck .ci/run
 
 $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 	@$(PROGRESS) "building bin/golangci-lint" go -C tools/lint build -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint

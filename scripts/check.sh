@@ -8,7 +8,7 @@ trap 'exit 130' INT TERM
 base=${1:-$(git merge-base HEAD '@{upstream}' 2>/dev/null || echo HEAD)}
 shift
 if ! commit=$(git rev-parse --quiet --verify --end-of-options "$base^{commit}"); then
-	echo "BASE=$base is no commit of this repository." >&2
+	echo "BASE=$base is not a commit of this repository." >&2
 	exit 2
 fi
 
@@ -21,7 +21,7 @@ if [ -z "$files" ]; then
 	echo "Nothing has changed since $(git log -1 --format='%h (%s)' "$commit"). To check the last commit: make check BASE=HEAD~1"
 	exit 0
 fi
-echo "$(wc -l <<<"$files") files have changed since $(git log -1 --format='%h (%s)' "$commit")."
+echo "Files that have changed since $(git log -1 --format='%h (%s)' "$commit"): $(wc -l <<<"$files")"
 
 if grep -qE '^(api/|lab/api/|internal/webhook/admission/|config/(crd|webhook)/|docs/reference/(api\.md|generator\.yaml|templates/)|tools/go\.)' <<<"$files"; then
 	make --no-print-directory generate-manifests

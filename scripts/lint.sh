@@ -39,7 +39,7 @@ fi
 declare -A groups
 for directory in "${directories[@]}"; do
 	if [ ! -d "$root/$directory" ] || [[ $directory == /* ]]; then
-		echo "$directory is no directory of the repository. Name it from the root, as in internal/plan." >&2
+		echo "$directory is not a directory of the repository. Name it from the root, as in internal/plan." >&2
 		exit 2
 	fi
 	module=$directory
@@ -53,7 +53,7 @@ for group in $(printf '%s\n' "${!groups[@]}" | sort); do
 	mapfile -t packages < <(printf %s "${groups[$group]}")
 	module=$group flags=()
 	if [ "$group" = heavy ]; then module=lab flags=("${heavy_flags[@]}"); fi
-	(cd "$module" && "$root/scripts/progress.sh" "linting ${#packages[@]} packages in $module" \
+	(cd "$module" && "$root/scripts/progress.sh" "linting the packages in $module (${#packages[@]})" \
 		"$root/bin/golangci-lint" run --config "$root/.golangci.yaml" "${flags[@]}" "${packages[@]}") 9>&- || result=1
 done
 exit "$result"

@@ -13,7 +13,7 @@ filter=$!
 "$@" 2>&3 3>&- &
 child=$!
 exec 3>&-
-trap 'kill $child 2>/dev/null; wait $child; exit 130' INT TERM
+trap 'kill $child ${ticker-} 2>/dev/null; wait $child; exit 130' INT TERM
 (
 	# A sleep that outlives this script must not hold the pipe of a caller open.
 	while sleep 20 >/dev/null 2>&1; do

@@ -9,7 +9,7 @@ trap 'exit 130' INT TERM
 api=() product=() suites=() lab=()
 while read -r directory; do
 	if [ -n "$directory" ] && [[ ! -d $directory || $directory == tools/* ]]; then
-		echo "$directory is no directory of the modules in ., api and lab." >&2
+		echo "$directory is not a directory of the modules in ., api and lab." >&2
 		exit 2
 	fi
 	case $directory in
