@@ -24,7 +24,7 @@ var repository = map[string]string{
 	"internal/model/model_test.go": "package model",
 	"internal/plan/plan.go":        "package plan\nimport (_ \"embed\"; _ \"example.com/p/internal/model\")\n//go:embed sh/task.sh\nvar task string",
 	"internal/plan/sh/task.sh":     "true",
-	"internal/plan/plan_test.go":   `package plan_test; const page, anyPage = "../../docs/plan.md", "/*.md"`,
+	"internal/plan/plan_test.go":   `package plan_test; const page, anyPage, prefix = "../../docs/plan.md", "/*.md", "docs/"`,
 	"internal/other/other_test.go": `package other; import _ "example.com/p/test/support/server"`,
 	"internal/stale/a_test.go":     `package stale; import _ "example.com/p/internal/gone"`,
 	"cmd/drover/main.go":           `package main; import _ "example.com/p/internal/plan"`,

@@ -18,8 +18,8 @@ func pathsIn(directory string, files []string) ([]string, error) {
 			found = append(found, path.Join(directory, text))
 		}
 		name := strings.TrimPrefix(path.Join("/", text), "/")
-		// A pattern such as *.md is meant for a directory that another string names.
-		if strings.HasPrefix(name, "*") {
+		// Another string names the directory for a pattern such as *.md, and the page in docs.
+		if strings.HasPrefix(name, "*") || name == "docs" {
 			return
 		}
 		if strings.ContainsAny(text, "/.") || text == "Makefile" {
