@@ -313,7 +313,7 @@ HOST_TESTS ?=
 .PHONY: host-test
 host-test: ## Run bootstrap data on Debian with real systemd, cloud-init and containerd (needs root; see docs/host-test.md)
 	@$(MAKE) --no-print-directory -j2 host-image host-programs
-	go test -vet=off -tags host -count=1 -timeout 60m -v -run '$(HOST_TESTS)' ./test/host
+	go test -vet=off -tags host -count=1 -timeout 120m -v -run '$(HOST_TESTS)' ./test/host
 	@$(LIST_SKIPPED)
 
 .PHONY: host-image

@@ -57,7 +57,7 @@ jobs:
     - name: Install packages
       run: |
         sudo apt-get update
-        sudo apt-get install --yes debian-archive-keyring debootstrap haproxy openssh-server prometheus systemd-container
+        sudo apt-get install --yes debian-archive-keyring debootstrap haproxy openssh-server prometheus systemd-container xfsprogs
     - name: Download the published binaries of other projects
       env:
         RKE2_VERSIONS: v1.35.7+rke2r1 v1.36.2+rke2r1 v1.36.3+rke2r1

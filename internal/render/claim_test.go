@@ -163,6 +163,7 @@ var claimCases = map[string]scriptCase{
 
 func TestHostsThatAreFree(t *testing.T) {
 	const proxy = unitDir + "/rke2-server.service.d/40-proxy.conf"
+	const hold = unitDir + "/rke2-server.service.d/drover-data.conf"
 	sameCluster := previousServer(defaultDataDir)
 	maps.Copy(sameCluster, map[string]string{defaultDataDir + "/server/tls/server-ca.crt": "server cert\n", ownerPath: "server ffffffff\n"})
 	for title, c := range map[string]struct {
@@ -175,6 +176,9 @@ func TestHostsThatAreFree(t *testing.T) {
 		"a cleaned host": {firstServer,
 			map[string]string{bootstrapDir + "/used": "server ffffffff\n", proxy: "old", "/var/lib/rancher/drover/current": "old"},
 			map[string]string{proxy: "", "/var/lib/rancher/drover/current": ""}},
+		"a host on which a task of an adopted Machine has held RKE2": {firstServer,
+			map[string]string{proxy: "own", hold: "old", "/var/lib/rancher/drover/current": "old"},
+			map[string]string{proxy: "own", hold: "", "/var/lib/rancher/drover/current": ""}},
 		"a restore on a server of the cluster": {restoredServer, sameCluster,
 			map[string]string{defaultDataDir + "/server/db/before-restore-0a1b2c3d/member/snap/db": "keys", ownerPath: ownServer}},
 	} {

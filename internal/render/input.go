@@ -97,8 +97,8 @@ type Input struct {
 	ExtraPaths []string `json:"-"`
 
 	found *findings
-	// withoutPin leaves the step out that pins the name of the Node.
-	withoutPin   bool
+	// omittedSteps is how many of optionalSteps the script leaves out.
+	omittedSteps int
 	instanceData *instanceData
 }
 

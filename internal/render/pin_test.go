@@ -61,7 +61,7 @@ func TestFirstNodeNameIsPinned(t *testing.T) {
 	}
 }
 
-func TestPinGivesWayToTheLimit(t *testing.T) {
+func TestAnOptionalStepGivesWayToTheLimit(t *testing.T) {
 	in := worker()
 	whole, err := Bootstrap(in)
 	if err != nil {

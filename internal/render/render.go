@@ -46,8 +46,8 @@ func bootstrap(in *Input) (Output, error) {
 	default:
 		in.refuse("agentConfig.format", "%q is unknown: use cloud-config or ignition", out.Format)
 	}
-	if err == nil && in.exceedsLimit(out.Data) && !in.withoutPin {
-		if smaller, fits := withoutPin(*in); fits {
+	if err == nil && in.exceedsLimit(out.Data) {
+		if smaller, fits := withoutNextStep(*in); fits {
 			return smaller, nil
 		}
 	}

@@ -25,7 +25,7 @@ func script(in *Input, files ...file) string {
 	undoEscapes(&b, in)
 	claimHost(&b, in)
 	b.WriteString(prefix + "before() {\n")
-	part(&b, "take-host", values{"proxy": proxyDropIn, "kubelet": kubeletDropIn})
+	part(&b, "take-host", nil, proxyDropIn, kubeletDropIn)
 	if in.Config.AgentConfig.Format != bootstrapv1.Ignition {
 		part(&b, "resume", nil)
 	}
@@ -79,7 +79,7 @@ func nodeSteps(b *strings.Builder, in *Input) {
 	part(b, "mark-data", nil)
 	install(b, in)
 	part(b, "check-release", nil)
-	if !in.withoutPin {
+	if in.hasRoomFor("pin-name") {
 		part(b, "pin-name", nil)
 	}
 	part(b, "labels", nil)
@@ -87,6 +87,7 @@ func nodeSteps(b *strings.Builder, in *Input) {
 		part(b, "cis", nil)
 	}
 	makeSnapshotDir(b, in)
+	protectFirstStart(b, in)
 	if in.Restore != "" || in.s3FromSecret() {
 		part(b, "environment", nil)
 	}
@@ -114,6 +115,17 @@ func nodeSteps(b *strings.Builder, in *Input) {
 	if in.Role == Worker && len(agent.NodeAnnotations) > 0 {
 		part(b, "annotate", nil, joinPairs(agent.NodeAnnotations, "=")...)
 	}
+}
+
+func protectFirstStart(b *strings.Builder, in *Input) {
+	if !in.hasRoomFor("first-start") {
+		return
+	}
+	founds := ""
+	if in.keepsEtcd() && in.Role == FirstServer && in.Restore == "" {
+		founds = "yes"
+	}
+	part(b, "first-start", values{"founds": founds})
 }
 
 // keepsEtcd reports whether the machine runs an etcd member.

@@ -28,7 +28,7 @@ echo "install $INSTALL_RKE2_TYPE $INSTALL_RKE2_VERSION${HTTPS_PROXY:+ via $HTTPS
 env | sed -n 's/^INSTALL_RKE2_\(ARTIFACT_URL\|CHANNEL_URL\|METHOD\)=/with &/p' | sort >>"$CALLS"
 : >"$CALLS.installed"
 X`,
-		"systemctl":  `[ "$1" = cat ] || [ "$1" = show-environment ] || echo "systemctl $*" >>"$CALLS"`,
+		"systemctl":  `[ "$1" = cat ] || [ "$1" = show-environment ] || [ "$1" = is-system-running ] || echo "systemctl $*" >>"$CALLS"`,
 		"journalctl": `echo "the journal of $2"`,
 		"sleep":      `echo "sleep $1" >>"$CALLS"`,
 		"useradd":    `echo "useradd $*" >>"$CALLS"`,

@@ -25,15 +25,32 @@ func (in *Input) exceedsLimit(data []byte) bool {
 	return in.Limit.Bytes > 0 && len(data) > in.Limit.Bytes
 }
 
-// withoutPin renders the data without the step that pins the name of the Node. A spec that has fitted into the limit
-// before that step existed must still get a machine.
-func withoutPin(in Input) (out Output, fits bool) {
-	in.withoutPin = true
+// optionalStep is a step that came after the first release. A spec that has fitted into the limit before a step existed
+// must still get a machine.
+type optionalStep struct{ part, loss string }
+
+// optionalSteps are in the order in which the script does without them.
+var optionalSteps = []optionalStep{
+	{"first-start", "protects the first start of RKE2: after a power loss in that minute, delete the Machine"},
+	{"pin-name", "pins the node name: the node gets another name if its host does"},
+}
+
+func (in *Input) hasRoomFor(part string) bool {
+	return !slices.ContainsFunc(optionalSteps[:in.omittedSteps], func(s optionalStep) bool { return s.part == part })
+}
+
+// withoutNextStep renders the data without one more of the optional steps.
+func withoutNextStep(in Input) (out Output, fits bool) {
+	if in.omittedSteps == len(optionalSteps) {
+		return Output{}, false
+	}
+	in.omittedSteps++
 	out, err := bootstrap(&in)
 	if err != nil {
 		return Output{}, false
 	}
-	in.warn("", "the bootstrap data have no room for the step that pins the node name: the node gets another name if its host does")
+	in.found.warnings = out.Warnings
+	in.warn("", "the bootstrap data have no room for the step that %s", optionalSteps[in.omittedSteps-1].loss)
 	out.Warnings = in.found.warnings
 	return out, true
 }

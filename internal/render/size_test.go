@@ -2,6 +2,7 @@ package render
 
 import (
 	"encoding/base64"
+	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -48,6 +49,27 @@ func TestSizeOfOrdinaryData(t *testing.T) {
 					t.Errorf("%s, %s, air-gapped %t: %d bytes", in.Role, format, airGapped, len(out.Data))
 				}
 			}
+		}
+	}
+}
+
+// The limits are the smallest sizes that release 40c0df65 has rendered for this worker. A pool of workers that had just
+// enough room must still get machines.
+func TestWhatHasFittedStillFits(t *testing.T) {
+	for _, c := range []struct {
+		format bootstrapv1.Format
+		gzip   bool
+		limit  int
+	}{
+		{bootstrapv1.CloudConfig, false, 14212}, {bootstrapv1.CloudConfig, true, 4746},
+		{bootstrapv1.Ignition, false, 6168}, {bootstrapv1.Ignition, true, 6233},
+	} {
+		in := worker()
+		in.Config.AgentConfig.Format, in.Config.GzipUserData, in.Limit = c.format, &c.gzip, Limit{Bytes: c.limit, Reason: "of a test"}
+		out, err := Bootstrap(in)
+		warnings := fmt.Sprint(out.Warnings)
+		if err != nil || !strings.Contains(warnings, "protects the first start") || !strings.Contains(warnings, "pins the node name") {
+			t.Errorf("%+v: warnings %s, error %v", c, warnings, err)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func image(t *testing.T) string {
 	if os.Geteuid() != 0 {
 		t.Fatal("A host needs root. See docs/host-test.md.")
 	}
-	for program, debian := range map[string]string{"systemd-nspawn": "systemd-container", "nsenter": "util-linux"} {
+	for program, debian := range map[string]string{"systemd-nspawn": "systemd-container", "nsenter": "util-linux", "mkfs.ext4": "e2fsprogs", "mkfs.xfs": "xfsprogs"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Fatalf("A host needs %s. Install the package %s.", program, debian)
 		}

@@ -32,6 +32,9 @@ type Host struct {
 	dir     string
 	cgroups []string // one for each hierarchy that systemd uses
 	boots   int
+	disks   []Disk
+	// control is the content of a file that the last power cut must have lost.
+	control string
 
 	// While the host is on:
 	nspawn *os.Process
@@ -42,7 +45,20 @@ type Host struct {
 // New returns a host that is off, with a fresh disk. The host is removed when the test or its process ends.
 func New(t *testing.T) *Host {
 	t.Helper()
-	h := &Host{t: t, image: image(t)}
+	h := newWithoutFiles(t)
+	h.Write("/etc/cloud/cloud.cfg.d/99-host.cfg", file(t, "cloud.cfg"), 0o644)
+	h.Write("/etc/machine-id", nil, 0o444)
+	h.Write("/usr/local/sbin/sync", file(t, "sync.sh"), 0o755)
+	h.Write("/usr/local/sbin/instant", file(t, "instant.sh"), 0o755)
+	h.Link("/etc/systemd/system/containerd.service", "/dev/null") // RKE2 starts containerd
+	h.Link(sshUnit, "/dev/null")
+	h.addUnit("kernel-settings.service", "sysinit.target")
+	return h
+}
+
+func newWithoutFiles(t *testing.T) *Host {
+	t.Helper()
+	h := &Host{t: t, image: image(t), disks: []Disk{{RootDisk, Ext4}}}
 	keepKernelSettings(t)
 	var err error
 	h.dir, err = os.MkdirTemp("", "drover-host-")
@@ -59,16 +75,11 @@ func New(t *testing.T) *Host {
 		if t.Failed() {
 			h.logState()
 		}
-		h.PowerOff()
+		h.kill()
 		must(t, alive.Close())
 		must(t, remover.Wait())
 	})
-
-	h.Write("/etc/cloud/cloud.cfg.d/99-host.cfg", file(t, "cloud.cfg"), 0o644)
-	h.Write("/etc/machine-id", nil, 0o444)
-	h.Link("/etc/systemd/system/containerd.service", "/dev/null") // RKE2 starts containerd
-	h.Link(sshUnit, "/dev/null")
-	h.addUnit("kernel-settings.service", "sysinit.target")
+	must(t, os.Mkdir(filepath.Join(h.dir, "instants"), 0o700))
 	return h
 }
 
@@ -78,10 +89,10 @@ func (h *Host) Write(path string, content []byte, mode fs.FileMode) {
 	must(h.t, os.WriteFile(h.onDisk(path), content, mode))
 }
 
-// Put writes a file on a host that is on.
+// Put writes a file on a host that is on, with a sync. The path must not lead through a link to an absolute path.
 func (h *Host) Put(path string, content []byte, mode fs.FileMode) {
 	h.t.Helper()
-	must(h.t, os.WriteFile("/proc/"+h.init+"/root"+path, content, mode))
+	must(h.t, writeSynced("/proc/"+h.init+"/root"+path, content, mode))
 }
 
 // Link puts a symbolic link on the disk of a host that is off.
@@ -101,6 +112,7 @@ func (h *Host) Seed(metaData string, userData []byte) {
 func (h *Host) Boot() {
 	h.t.Helper()
 	h.boots++
+	h.formatDisks()
 	args := []string{h.image, h.dir}
 	for _, cgroup := range h.cgroups {
 		must(h.t, os.MkdirAll(cgroup, 0o755))
@@ -118,7 +130,7 @@ func (h *Host) Boot() {
 	ended := make(chan struct{})
 	h.nspawn, h.ended = cmd.Process, ended
 	go func() {
-		_ = cmd.Wait() // PowerOff kills the process
+		_ = cmd.Wait() // kill ends the process
 		close(ended)
 	}()
 	for deadline := time.After(patience); h.init == ""; h.init = findInit(args[2]) {
@@ -130,10 +142,20 @@ func (h *Host) Boot() {
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
+	h.checkLoss()
 }
 
-// PowerOff cuts the power: no process of the host gets a chance to react. The disk keeps all that was written.
+// PowerOff cuts the power: no process of the host gets a chance to react, and the disks lose what was not synced.
 func (h *Host) PowerOff() {
+	h.t.Helper()
+	cut, err := h.Cut("", AllJournals)
+	must(h.t, err)
+	h.kill()
+	h.take(cut)
+}
+
+// kill ends the processes. The disks then get all that was written.
+func (h *Host) kill() {
 	if h.nspawn != nil {
 		_ = h.nspawn.Kill() // fails if the host has shut down
 		<-h.ended
@@ -153,7 +175,7 @@ func (h *Host) AwaitEnd() {
 	h.t.Helper()
 	select {
 	case <-h.ended:
-		h.PowerOff()
+		h.kill()
 	case <-time.After(patience):
 		h.t.Fatal("the host did not shut down")
 	}
@@ -196,7 +218,7 @@ func (h *Host) onDisk(path string) string {
 	if h.nspawn != nil {
 		h.t.Fatalf("failed to write %s: the host is on", path)
 	}
-	path = filepath.Join(h.dir, "disk", path)
+	path = filepath.Join(h.dir, "written", path)
 	must(h.t, os.MkdirAll(filepath.Dir(path), 0o755))
 	return path
 }
@@ -209,7 +231,7 @@ func (h *Host) logState() {
 	}
 	out, _ := h.Try(`set +e; tail -n 25 /run/cluster-api/* /var/log/cloud-init-output.log
 		grep -E 'WARN|already ran.*scripts.user|scripts.user already ran' /var/log/cloud-init.log
-		systemctl --failed --no-legend; journalctl --unit 'rke2-*' --unit drover-task --lines 30`)
+		systemctl --failed --no-legend; journalctl --unit 'rke2-*' --unit drover-task --lines 40`)
 	h.t.Logf("state of the host:\n%s", out)
 }
 

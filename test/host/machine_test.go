@@ -33,12 +33,19 @@ type machine struct {
 	owner string
 	// infrastructure is the kind of the infrastructure machine, empty for any.
 	infrastructure string
+	// restore is the snapshot with which the bootstrap starts, empty for none.
+	restore string
 }
 
 // newMachine returns a machine that is off, and can reach a mirror and other servers.
 func newMachine(t *testing.T, role render.Role) *machine {
 	t.Helper()
 	t.Parallel()
+	return newSerialMachine(t, role)
+}
+
+func newSerialMachine(t *testing.T, role render.Role) *machine {
+	t.Helper()
 	m := &machine{Host: New(t), role: role}
 	m.AddSurroundings(release)
 	return m
@@ -53,7 +60,7 @@ func (m *machine) seed(manifest string) {
 	must(m.t, err)
 	in := render.Input{
 		Role: m.role, Owner: m.owner, Infrastructure: m.infrastructure, Version: v, Token: secret + "-token", Config: spec.RKE2ConfigSpec, Server: spec.ServerConfig,
-		Cluster:  render.Cluster{EndpointHost: LoadBalancer},
+		Cluster: render.Cluster{EndpointHost: LoadBalancer}, Restore: m.restore,
 		Contents: render.Contents{Files: map[int][]byte{}},
 	}
 	for i, f := range in.Config.Files {

@@ -42,7 +42,13 @@ type node struct {
 // newNode returns a node with the release in a prefix. setUp runs before the boot.
 func newNode(t *testing.T, role render.Role, prefix string, setUp func(*node)) *node {
 	t.Helper()
-	n := &node{machine: newMachine(t, role)}
+	t.Parallel()
+	return newSerialNode(t, role, prefix, setUp)
+}
+
+func newSerialNode(t *testing.T, role render.Role, prefix string, setUp func(*node)) *node {
+	t.Helper()
+	n := &node{machine: newSerialMachine(t, role)}
 	own, other := n.units()
 	n.addArtifacts("/srv/mirror/"+patch, patch)
 	n.Write("/etc/cloud/cloud-init.disabled", nil, 0o644)
@@ -50,7 +56,7 @@ func newNode(t *testing.T, role render.Role, prefix string, setUp func(*node)) *
 	n.Write("/etc/changed", []byte("old"), 0o640)
 	n.Write("/etc/removed", []byte("old"), 0o644)
 	// Each start of RKE2 records what RKE2 finds.
-	n.Write("/usr/local/sbin/record", []byte("("+state+") | cksum >>/starts"), 0o755)
+	n.Write("/usr/local/sbin/record", []byte("("+state+") | cksum >>/starts; /usr/bin/sync /starts"), 0o755)
 	n.Write("/etc/systemd/system/"+own+".service.d/record.conf", []byte("[Service]\nExecStartPre=/bin/sh /usr/local/sbin/record\n"), 0o644)
 	if setUp != nil {
 		setUp(n)
@@ -58,7 +64,7 @@ func newNode(t *testing.T, role render.Role, prefix string, setUp func(*node)) *
 	n.Boot()
 	n.Await("systemctl start surroundings")
 	n.Run(fmt.Sprintf(`INSTALL_RKE2_TAR_PREFIX=%s INSTALL_RKE2_ARTIFACT_PATH=/srv/mirror/%s sh /srv/mirror/install.sh
-		ln -sf /dev/null /etc/systemd/system/%s.service; systemctl enable --now %s`, prefix, release, other, own))
+		ln -sf /dev/null /etc/systemd/system/%s.service; systemctl enable --now %s; sync`, prefix, release, other, own))
 	return n
 }
 
@@ -148,12 +154,17 @@ func (n *node) hold(pattern string) {
 	n.Put("/hold", []byte(pattern), 0o644)
 }
 
-// startFailing starts a Switch whose first wait for health has a short limit. The wait of the revert has the long limit.
+// failAfter gives the prepared change a short limit for health. The wait of the revert has the long limit.
+func (n *node) failAfter(seconds int) {
+	n.t.Helper()
+	n.Put("/usr/local/sbin/cat", file(n.t, "cat.sh"), 0o755)
+	n.Run(fmt.Sprintf("cd %s/current/work; echo %d >short-timeout; /usr/bin/sync short-timeout", stateDir, seconds))
+}
+
+// startFailing starts a Switch with failAfter.
 func (n *node) startFailing(id string, seconds int) func() nodetask.Result {
 	n.t.Helper()
-	const limit = "/var/lib/rancher/drover/current/work/health-timeout"
-	n.Put("/usr/local/sbin/journalctl", []byte("#!/bin/sh\n[ ! -e "+limit+" ] || echo 180 >"+limit+"\nexec /usr/bin/journalctl \"$@\"\n"), 0o755)
-	n.Put(limit, fmt.Append(nil, seconds), 0o600)
+	n.failAfter(seconds)
 	return n.start(nodetask.Task{ID: id, Verb: nodetask.Switch})
 }
 
@@ -178,6 +189,8 @@ func (n *node) wantClean() {
 	n.t.Helper()
 	n.Await("! systemctl is-active drover-task")
 	n.want("systemctl is-enabled drover-task", "disabled")
-	n.want("find /etc /usr/local /opt /var/lib/rancher -name '.drover-*' -o -name work -o -name trash", "")
-	n.want("grep -r "+secret+" /var/lib/rancher/drover; journalctl --unit drover-task | grep "+secret, "")
+	n.want("find /etc /usr/local /opt /var/lib/rancher/ -name containerd -prune -o '(' -name '.drover-*' -o -name 'drover-hold*' -o -name drover-data.conf -o -name work -o -name trash ')' -print", "")
+	// After Failed, the way back needs the former files.
+	const kept = "$(! grep -qsx Failed " + stateDir + "/current/switch.result || echo --exclude-dir=former)"
+	n.want("grep -r "+kept+" "+secret+" /var/lib/rancher/drover; journalctl --unit drover-task | grep "+secret, "")
 }

@@ -47,6 +47,8 @@ func (h *Host) AddSurroundings(versions ...string) {
 	program, err := standIn()
 	must(h.t, err)
 	h.Write("/usr/libexec/surroundings", program, 0o755)
+	h.Link("/usr/libexec/kubectl", "surroundings")
+	h.Link("/usr/local/bin/etcdctl", "/usr/libexec/surroundings")
 	h.Write("/usr/libexec/crictl", file(h.t, "crictl.sh"), 0o755)
 	h.addUnit("surroundings.service", "multi-user.target")
 	h.Write("/srv/mirror/install.sh", file(h.t, "install.sh"), 0o644)
@@ -69,7 +71,8 @@ func (h *Host) AddAirGapArtifacts(version string) string {
 func (h *Host) addArtifacts(dir, version string, imageArchives ...string) string {
 	h.t.Helper()
 	content := fstest.MapFS{
-		"bin/rke2": {Mode: 0o755, Data: h.binary(version)},
+		"bin/rke2":            {Mode: 0o755, Data: h.binary(version)},
+		"bin/rke2-killall.sh": {Mode: 0o755, Data: file(h.t, "rke2-killall.sh")},
 		"share/rke2/rke2-cis-sysctl.conf": {
 			Mode: 0o644, Data: []byte("kernel.panic=10\nkernel.panic_on_oops=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"),
 		},

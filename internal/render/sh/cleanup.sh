@@ -21,7 +21,14 @@ for bootstrap_unit in drover-task rke2-server rke2-agent; do
 done
 # RKE2 runs in the directory that was marked last.
 bootstrap_active=$(tail -n 1 directories)
-RKE2_DATA_DIR=$bootstrap_active rke2-killall.sh
+# The script finds pods by the path of their shim, in which newer releases of containerd resolve links.
+for bootstrap_at in "$(readlink -m "$bootstrap_active")" "$bootstrap_active"; do
+    RKE2_DATA_DIR=$bootstrap_at rke2-killall.sh
+done
+# The pattern is the input. As an argument, grep would find itself.
+bootstrap_etcd_runs() { echo "--config-file=$bootstrap_active/server/db/etcd/config" | grep -sqzxFf - /proc/[0-9]*/cmdline; }
+for _ in 1 2 3 4 5 6 7 8 9; do ! bootstrap_etcd_runs || sleep 1; done
+! bootstrap_etcd_runs || bootstrap_refuse 'rke2-killall.sh has not stopped etcd'
 # kube-vip leaves the virtual address when it is killed.
 [ $# -lt 3 ] || ip address delete "$2/32" dev "$3"
 [ -s directories ] || bootstrap_refuse "$bootstrap_home/directories does not name the data directory"
@@ -43,11 +50,12 @@ bootstrap_empty() {
 while IFS= read -r bootstrap_at; do
     bootstrap_empty "$bootstrap_at"
 done <directories
-rm -rf /var/lib/rancher/drover
+rm -rf /var/lib/rancher/drover /etc/systemd/system/drover-task.service /etc/systemd/system/rke2-*.service.d/drover-*.conf
 if command -v rke2-uninstall.sh; then
     # The script also fails if it can't delete a mount point in the data directory, which comes after the configuration.
     rke2-uninstall.sh || [ ! -e /etc/rancher/rke2 ] || bootstrap_refuse 'rke2-uninstall.sh has failed'
 fi
 rm -rf /etc/rancher/rke2
 rmdir /var/lib/rancher/rke2 2>/dev/null
-echo cleaned >used
+# The host counts as free only when a power loss can't bring the data back.
+echo cleaned >used.new && sync && mv used.new used && sync

@@ -34,10 +34,8 @@ bootstrap_fault() {
     printf '%s\n' "$1"
 }
 
-# bootstrap_unhook: the next boot does not run the script (resume.sh).
-bootstrap_unhook() {
-    [ ! -e "$bootstrap_hook" ] || { rm "$bootstrap_hook" && sync; }
-}
+# bootstrap_unhook: the next boot neither runs the script (resume.sh) nor doubts what RKE2 has written (first-start.sh).
+bootstrap_unhook() { sync && rm -f "$bootstrap_hook" "$bootstrap_script.starting" && sync; }
 
 # bootstrap_retry TIMES PAUSE COMMAND...: runs the command until it succeeds, pausing PAUSE seconds in between.
 bootstrap_retry() {

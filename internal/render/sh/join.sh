@@ -42,7 +42,7 @@ bootstrap_start() {
             bootstrap_prepare
             return "$bootstrap_code"
         fi
-        if journalctl --unit "$bootstrap_unit" --lines 10 --no-pager | grep 'to retrieve etcd cluster member list'; then
+        if journalctl --unit "$bootstrap_unit" --lines 10 | grep 'to retrieve etcd cluster member list'; then
             systemctl stop "$bootstrap_unit" || true
             bootstrap_prepare
         fi

@@ -62,7 +62,7 @@ supervise)
         ;;
     esac
     # A step that fails during a shutdown is only interrupted. Late in a shutdown, systemd does not answer.
-    [ ! -e "$bootstrap_hook" ] || case $(systemctl is-system-running) in
+    case $(systemctl is-system-running) in
     stopping | offline | unknown | '') ;;
     *) bootstrap_unhook || true ;;
     esac

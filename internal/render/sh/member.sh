@@ -5,9 +5,7 @@
 bootstrap_name_member() (
     export LC_ALL=C
     bootstrap_etcd=$bootstrap_data/server/db/etcd
-    if [ -e "$bootstrap_etcd/name" ] || [ -e "$bootstrap_etcd/member" ]; then
-        exit 0
-    fi
+    [ ! -s "$bootstrap_etcd/name" ] && [ ! -e "$bootstrap_etcd/member" ] || exit 0
     bootstrap_node=$(sed -n "s/^node-name:[ '\"]*\([A-Za-z0-9.-]*\).*/\1/p" \
         "$bootstrap_config" "$bootstrap_config".d/*.y*ml 2>/dev/null | tail -n 1)
     mkdir -p "$bootstrap_data"

@@ -25,6 +25,7 @@ bootstrap_install() {
     mkdir -p "${bootstrap_mark%/*}"
     : >"$bootstrap_mark"
     "$@"
+    sync
     rm -f "$bootstrap_mark"
     bootstrap_locate
 }
@@ -36,5 +37,4 @@ bootstrap_present=
 if [ ! -e "$bootstrap_mark" ] && bootstrap_fits "$bootstrap_release" && systemctl cat "$bootstrap_unit" >/dev/null 2>&1; then
     # shellcheck disable=SC2034 # for the parts that install
     bootstrap_present=yes
-    echo 'it is installed'
 fi

@@ -34,6 +34,8 @@ if [ ! -e "$bootstrap_restored" ]; then
         mv "$bootstrap_server/db/etcd" "$bootstrap_former"
     fi
     bootstrap_retry 5 30 bootstrap_restore
+    # RKE2 has written the keys of the snapshot without a sync.
+    sync
     : >"$bootstrap_restored"
 fi
 rm -f "$bootstrap_config.d/~restore.yaml"

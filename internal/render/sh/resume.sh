@@ -6,7 +6,11 @@ if [ "$bootstrap_restarts" -gt 3 ]; then
     echo 'restarts interrupted the bootstrap 4 times: check preRKE2Commands for a reboot'
     exit 1
 elif [ -d "${bootstrap_hook%/*}" ]; then
-    printf '#!/bin/sh\nexec /bin/sh %s resume %s\n' "$bootstrap_script" $((bootstrap_restarts + 1)) >"$bootstrap_hook"
-    chmod 700 "$bootstrap_hook"
+    # A power loss must not leave an empty hook. cloud-init would also run a file beside the hook.
+    bootstrap_file=${bootstrap_hook%/*}.new
+    printf '#!/bin/sh\nexec /bin/sh %s resume %s\n' "$bootstrap_script" $((bootstrap_restarts + 1)) >"$bootstrap_file"
+    chmod 700 "$bootstrap_file"
+    sync
+    mv "$bootstrap_file" "$bootstrap_hook"
     sync
 fi

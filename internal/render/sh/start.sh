@@ -9,7 +9,7 @@ bootstrap_attempt() {
 }
 bootstrap_retry 60 5 bootstrap_attempt || {
     bootstrap_code=$?
-    journalctl --unit "$bootstrap_unit" --lines 20 --no-pager || true
+    journalctl --unit "$bootstrap_unit" --lines 20 || true
     exit "$bootstrap_code"
 }
 bootstrap_unhook

@@ -43,7 +43,7 @@ if [ -n "$bootstrap_late" ] && [ -e "$bootstrap_sentinel" ]; then
 elif [ -n "$bootstrap_late" ]; then
     bootstrap_code=124
     {
-        journalctl --unit "$bootstrap_unit" --lines 10 --no-pager || true
+        journalctl --unit "$bootstrap_unit" --lines 10 || true
         grep -hs ^server: "$bootstrap_config" "$bootstrap_config".d/*.y*ml
     } >>"$bootstrap_log" 2>&1 || true
     bootstrap_fail 124 'the step takes too long, and goes on in the background'

@@ -18,6 +18,7 @@ import (
 	"unicode"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
@@ -118,7 +119,7 @@ func contents(t Task) map[string]string {
 	files := map[string]string{
 		"task.sh": script("common.sh", "settings.sh", "source.sh", "release.sh", "archives.sh", "images.sh", "runtime.sh", "room.sh",
 			"files.sh", "demands.sh", "health.sh", "token.sh", "rotation.sh", "dependents.sh", "recheck.sh", "reboot.sh", "revision.sh",
-			"data.sh", "main.sh"),
+			"data.sh", "space.sh", "durable.sh", "layers.sh", "boot.sh", "main.sh"),
 		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"), "demands.awk": script("demands.awk"),
 		"node": t.Node, "service": c.Service, "data-dir": path.Clean(c.DataDir), "from": c.From, "to": c.To,
 		"health-timeout": strconv.Itoa(int(t.HealthTimeout.Seconds())),
@@ -138,6 +139,9 @@ func contents(t Task) map[string]string {
 	}
 	if c.Purpose == model.ForRestore {
 		files["snapshot"] = c.Snapshot
+	}
+	if c.Purpose == model.ForRestore || c.RestoresOnFailure {
+		files["environment.sh"] = render.EnvironmentScript()
 	}
 	if c.Purpose == model.ForReboot {
 		files["reboot"] = c.Request

@@ -83,7 +83,7 @@ func TestRestoreIsBlockedBeforeAnyChange(t *testing.T) {
 		"another runtime":    {events: "echo 'container-runtime-endpoint: /run/crio.sock' >>etc/rancher/rke2/config.yaml", want: "can't stop etcd"},
 		"a log elsewhere":    {events: "echo 'wal-dir: /wal' >data/server/db/etcd/config", want: "wal-dir"},
 		"a link":             {events: "mv data/server/db/etcd disk; ln -s $ROOT/disk data/server/db/etcd", want: "a mount point or a link"},
-		"a full disk":        {events: `echo 'df() { printf "\n- - - 200000\n"; }' >>host.sh`, want: "less than 256 MiB"},
+		"a full disk":        {events: "echo 200000 >free", want: "the change needs 322 MiB"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newDataHost(t, snapshotOf("earlier", oldToken))
@@ -155,27 +155,83 @@ func TestRollbackNeedsConsentAndAWholeSnapshot(t *testing.T) {
 	h.want("grep -c cluster-reset commands || true", "0")
 }
 
+func TestAFailedRollbackStartsTheNewStateWithItsData(t *testing.T) {
+	t.Parallel()
+	for fault, c := range map[string]struct{ cause, attempts string }{
+		"reset-fails": {"RKE2 has failed to restore the snapshot. Log of RKE2:", "2"},
+		"reset-hangs": {"RKE2 has not restored the snapshot within 602 seconds.", "1"},
+	} {
+		t.Run(fault, func(t *testing.T) {
+			t.Parallel()
+			h := newDataHost(t, snapshotOf("saved", oldToken))
+			h.prepare("a", h.failingUpgrade(), Succeeded)
+			h.run("touch " + fault)
+			h.doSwitch(Failed, "The rollback has failed, so the host has started the new release with its data again: "+c.cause)
+			h.want("wc -l <resets; xargs <served", c.attempts+"\n"+presentStart+" present/present/true migrated/present/true")
+			h.want(dataFiles, onlyEtcd)
+			h.want("grep debug var/lib/rancher/drover/tasks/a/former/$ROOT"+configFile, "debug: false")
+		})
+	}
+}
+
+func TestSpaceAndTimeFollowTheData(t *testing.T) {
+	t.Parallel()
+	renewal := func(h *fakeHost) hostchange.Change { return h.change(certificates) }
+	withoutRollback := func(h *fakeHost) hostchange.Change {
+		c := h.failingUpgrade()
+		c.RestoresOnFailure = false
+		return c
+	}
+	// The database has 1000 MiB, and its log 320. With the directories, that is 1321.
+	for want, change := range map[string]func(*fakeHost) hostchange.Change{
+		"less than 1385 MiB": renewal, "needs 2385 MiB": withoutRollback, "needs 4320 MiB": (*fakeHost).failingUpgrade,
+		"needs 1385 MiB": (*fakeHost).restore,
+	} {
+		h := newDataHost(t, snapshotOf("saved", oldToken))
+		h.run(`truncate -s 1000M "$DB/etcd/member/snap/db"; truncate -s 320M "$DB/etcd/member/wal"; echo 1024000 >free; echo x >"$DB/etcd/member/name"`)
+		h.prepare("a", change(h), Blocked, want)
+	}
+
+	h := newDataHost(t, snapshotOf("earlier"+strings.Repeat(" ", 3<<20), oldToken))
+	h.run("echo Environment=HTTPS_PROXY=http://proxy >>unit")
+	h.prepare("a", h.restore(), Succeeded)
+	h.doSwitch(Succeeded)
+	h.want("cat resets", "608 http://proxy")
+}
+
+func TestKillallGetsTheDataDirectoryWithoutLinks(t *testing.T) {
+	t.Parallel()
+	h := newDataHost(t, snapshotOf("earlier", oldToken))
+	h.write("/bin/rke2-killall.sh", "#!/bin/sh\n[ \"$RKE2_DATA_DIR\" != \"$(readlink -f \"$ROOT/disk\")\" ] || rm -rf \"${ROOT:?}/proc/9\"\n")
+	h.run("mv data disk; ln -s disk data")
+	h.prepare("a", h.restore(), Succeeded)
+	h.doSwitch(Succeeded)
+}
+
 // After each power loss, the host starts RKE2 before the task continues. RKE2 must be held, or have data that fit.
 func TestPowerLossAtEachStepLeavesWholeData(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		data   string
+		fault  string
 		change func(*fakeHost) hostchange.Change
 		result State
 		// starts are those that may happen. The last one is the end.
 		starts []string
 	}{
-		{"earlier", (*fakeHost).restore, Succeeded, []string{presentStart, "earlier/earlier/false"}},
-		{"bad", (*fakeHost).restore, Reverted, []string{"bad/bad/false", presentStart}},
-		{"saved", (*fakeHost).failingUpgrade, Reverted, []string{presentStart, "present/present/true", "migrated/present/true", "saved/saved/false"}},
+		{"earlier", "none", (*fakeHost).restore, Succeeded, []string{presentStart, "earlier/earlier/false"}},
+		{"bad", "none", (*fakeHost).restore, Reverted, []string{"bad/bad/false", presentStart}},
+		{"saved", "none", (*fakeHost).failingUpgrade, Reverted, []string{presentStart, "present/present/true", "migrated/present/true", "saved/saved/false"}},
+		{"lost", "reset-fails", (*fakeHost).failingUpgrade, Failed, []string{presentStart, "present/present/true", "migrated/present/true"}},
 	} {
 		t.Run(c.data, func(t *testing.T) {
 			t.Parallel()
 			g, h := NewWithT(t), newDataHost(t, snapshotOf(c.data, oldToken))
 			h.prepare("a", c.change(h), Succeeded)
-			h.write("/unsteady", "")
+			h.run("touch unsteady " + c.fault)
 			h.doSwitch(c.result)
-			h.want("test -e active; test ! -e etc/systemd/system/*/drover-data.conf; tail -n 1 served", c.starts[len(c.starts)-1])
+			h.want("test ! -e etc/systemd/system/*/drover-data.conf; tail -n 1 served", c.starts[len(c.starts)-1])
+			h.want("ls active 2>/dev/null | wc -l", map[bool]string{true: "0", false: "1"}[c.result == Failed])
 			g.Expect(strings.Fields(h.run("sort -u served unsteady"))).To(HaveEach(BeElementOf(c.starts)))
 			g.Expect(len(h.run(`cat "$BOOT_ID"`))).To(BeNumerically(">", 10), "each boot adds a letter")
 		})

@@ -38,6 +38,34 @@ func TestCertificatesAreRotatedWhileRKE2IsStopped(t *testing.T) {
 	}
 }
 
+func TestRKE2WritesAnEmptyCertificateAgain(t *testing.T) {
+	t.Parallel()
+	h := newFakeHost(t, "server")
+	h.prepare("lost", h.change(certificates), Succeeded)
+	h.run("touch loses-certificate")
+	h.doSwitch(Succeeded)
+
+	// The disk gets room again long after the result.
+	h.prepare("full", h.change(certificates), Succeeded)
+	h.run("echo 100.0 >proc/uptime; echo 0 >fills-disk; touch freed.200")
+	h.doSwitch(Failed, "The disk of /data is full.")
+	h.run("test -e active; test -s data/server/tls/serving-kube-apiserver.crt")
+}
+
+func TestAStaticPodWithoutAMirrorPodHasToKeepRunning(t *testing.T) {
+	t.Parallel()
+	for containers, want := range map[string]State{"echo same": Succeeded, "cat $ROOT/proc/uptime": Failed, ":": Failed} {
+		h := newFakeHost(t, "server")
+		h.prepare("a", h.change(certificates), Succeeded)
+		h.write("/data/bin/crictl", "#!/bin/sh\n"+containers+"\n")
+		h.run("chmod +x data/bin/crictl; touch no-mirror-pods")
+		h.doSwitch(want)
+		if want == Succeeded {
+			h.run("test $(cut -d . -f 1 proc/uptime) -ge 165")
+		}
+	}
+}
+
 func TestCertificatesNeedProof(t *testing.T) {
 	t.Parallel()
 	for fault, parts := range map[string][]string{

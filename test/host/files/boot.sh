@@ -12,13 +12,27 @@ for cgroup; do
 	echo 0 >"$cgroup/cgroup.procs"
 done
 
-# With "volatile", the host never waits for the disk. Such a mount needs a new work folder.
-rm -rf "$dir/work"
-mkdir -p "$dir/work" "$dir/root"
-mount -t overlay -o "volatile,lowerdir=$image,upperdir=$dir/disk,workdir=$dir/work" overlay "$dir/root"
+set --
+for disk in "$dir"/disks/*; do
+	name=${disk##*/}
+	mkdir -p "$dir/mounts/$name"
+	# A copy of a disk has the UUID of the original.
+	options=loop
+	[ "$(head -c 4 "$disk")" != XFSB ] || options=loop,nouuid
+	mount -o "$options" "$disk" "$dir/mounts/$name"
+	[ "$name" = root ] || set -- "$@" "--bind=$dir/mounts/$name:/mnt/$name"
+done
+disk=$dir/mounts/root
+mkdir -p "$disk/files" "$disk/work" "$dir/root"
+if [ -d "$dir/written" ]; then
+	cp -a "$dir/written/." "$disk/files"
+	sync -f "$disk"
+	rm -r "$dir/written"
+fi
+mount -t overlay -o "index=off,lowerdir=$image,upperdir=$disk/files,workdir=$disk/work" overlay "$dir/root"
 # systemd-nspawn keeps its state in /run.
 mount -t tmpfs tmpfs /run
 
 # The default capabilities allow no change of the clock or of kernel modules. /sys and /proc/sys are read-only.
 exec systemd-nspawn --directory="$dir/root" --boot --private-network --register=no --keep-unit --settings=no \
-	--link-journal=no --resolv-conf=off --timezone=off --console=pipe
+	--link-journal=no --resolv-conf=off --timezone=off --console=pipe --bind="$dir/instants:/run/instants" "$@"

@@ -6,7 +6,11 @@ case $1 in
 inspecti) ctr images list --quiet | grep -qxF "$2" ;;
 pull)
 	echo "$2" >>/pulls
-	[ ! -e /no-registry ] && ctr images import --no-unpack --base-name "${2%:*}" "/srv/registry/${2##*/}"
+	# containerd can't unpack onto an overlay.
+	option=--no-unpack
+	[ "$(stat -f -c %T "${CRI_CONFIG_FILE%/etc/*}/containerd")" = overlayfs ] || option=--snapshotter=overlayfs
+	[ ! -e /no-registry ] && ctr images import "$option" --base-name "${2%:*}" "/srv/registry/${2##*/}" || exit
+	/usr/local/sbin/instant 'containerd has pulled an image'
 	;;
 *) exit 2 ;;
 esac

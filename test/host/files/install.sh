@@ -29,6 +29,8 @@ fi
 
 mkdir -p "$prefix"
 tar -xzf "$work/$archive" -C "$prefix"
+# The real script has no sync, but the kernel may write one file before the others.
+/usr/bin/sync "$prefix/bin/rke2"
 if [ "$prefix" != /usr/local ]; then
 	for role in server agent; do
 		unit=$prefix/lib/systemd/system/rke2-$role.service

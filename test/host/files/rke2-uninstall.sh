@@ -7,4 +7,5 @@ for role in server agent; do
 done
 find /etc/systemd/system /usr/local/lib/systemd/system -name 'rke2-*.service' -delete
 rm -rf /usr/local/bin/rke2 /etc/rancher/rke2 /etc/rancher/node /var/lib/rancher/rke2
+/usr/local/sbin/instant 'RKE2 is uninstalled'
 systemctl daemon-reload

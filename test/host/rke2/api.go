@@ -57,7 +57,13 @@ func startComponents(ctx context.Context, c *config, role string) error {
 	}
 	components := map[string][]string{"kube-proxy": nil}
 	if role == "server" {
-		components = map[string][]string{"etcd": nil, "kube-apiserver": c.APIServerArgs, "kube-scheduler": c.SchedulerArgs}
+		apiServer := append([]string{"--encryption-provider-config=" + filepath.Join(c.DataDir, encryptionFile)}, c.APIServerArgs...)
+		components = map[string][]string{"etcd": nil, "kube-apiserver": apiServer, "kube-scheduler": c.SchedulerArgs}
+	}
+	// The UID of a static pod covers its certificates.
+	key, err := os.ReadFile(filepath.Join(c.DataDir, "agent/client-kube-proxy.key"))
+	if err != nil {
+		return err
 	}
 	uids := map[string]string{}
 	for name, args := range components {
@@ -68,7 +74,7 @@ func startComponents(ctx context.Context, c *config, role string) error {
 			_ = os.Remove(filepath.Join(c.DataDir, "agent/pod-manifests", name+".yaml")) // missing after the first start
 			continue
 		}
-		uids[name] = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, name, version, args)))
+		uids[name] = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, name, version, args, key)))
 		image := c.Registry + "/rancher/hardened-kubernetes:" + strings.ReplaceAll(version, "+", "-") + "-build1"
 		manifest, err := yaml.Marshal(object{"metadata": object{"uid": uids[name]}, "spec": object{"containers": []object{{"args": args, "image": image}}}})
 		err = errors.Join(err, write(filepath.Join(c.DataDir, "agent/pod-manifests", name+".yaml"), string(manifest)))

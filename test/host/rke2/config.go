@@ -28,6 +28,7 @@ type config struct {
 	Profile     string   `json:"profile"`
 	Debug       bool     `json:"debug"`
 	SnapshotDir string   `json:"etcd-snapshot-dir"`
+	Compress    bool     `json:"etcd-snapshot-compress"`
 
 	APIServerArgs []string `json:"kube-apiserver-arg"`
 	SchedulerArgs []string `json:"kube-scheduler-arg"`
@@ -57,6 +58,8 @@ func readConfig() (*config, error) {
 		}
 		maps.Copy(merged, values)
 	}
+	// A restore reads a local file in place of the bucket.
+	maps.DeleteFunc(merged, func(key string, _ any) bool { return strings.HasPrefix(key, "etcd-s3") || key == "log" })
 	text, err := json.Marshal(merged)
 	if err != nil {
 		return nil, err

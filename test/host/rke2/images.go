@@ -6,6 +6,7 @@ import (
 	"archive/tar"
 	"compress/gzip"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
+	"golang.org/x/sys/unix"
 )
 
 var archiveName = regexp.MustCompile(`^[^.].*\.tar(\.gz|\.zst)?$`)
@@ -74,8 +76,15 @@ func hasImage(archive string, names ...string) bool {
 	return false
 }
 
-// stageRuntime takes the runtime image from an archive or from the registry, never from containerd, and forgets the
-// previous image (pkg/bootstrap of RKE2).
+// runtimeFiles stand for the programs of the runtime image.
+var runtimeFiles = map[string]string{
+	"containerd": `exec /usr/bin/containerd "$@"`, "ctr": `exec /usr/bin/ctr "$@"`,
+	"crictl": `exec /usr/libexec/crictl "$@"`, "kubectl": `exec /usr/libexec/kubectl "$@"`,
+	shim: `flock -n ` + etcdLock + ` sh -c 'sleep infinity; :' etcd "--config-file=$ETCD_CONFIG"; :`,
+}
+
+// stageRuntime takes the runtime image from an archive or from the registry, never from containerd. It writes without a
+// sync, trusts its mark, and removes other runtimes (pkg/bootstrap of RKE2).
 func stageRuntime(c *config) error {
 	version, err := ownVersion()
 	if err != nil {
@@ -85,21 +94,52 @@ func stageRuntime(c *config) error {
 	if image == "" {
 		image = c.Registry + "/rancher/rke2-runtime:" + strings.ReplaceAll(version, "+", "-")
 	}
-	mark := filepath.Join(c.DataDir, "data/.extracted")
-	if staged, _ := os.ReadFile(mark); string(staged) == image { // missing at first
-		return nil
+	own := filepath.Join(c.DataDir, "data", fmt.Sprintf("v%.6x", sha256.Sum256([]byte(image))))
+	if !exists(own+"/bin") || !exists(own+"/.extracted") {
+		if err := extractRuntime(c, image, own); err != nil {
+			return err
+		}
 	}
+	link := filepath.Join(c.DataDir, "bin")
+	_, _ = os.RemoveAll(link), os.Symlink(own+"/bin", link) // as RKE2 does
+	all, err := filepath.Glob(filepath.Join(c.DataDir, "data/v*"))
+	for _, other := range slices.DeleteFunc(all, func(dir string) bool { return dir == own }) {
+		// RKE2 removes the files in any order, so the mark may come last.
+		_ = os.Remove(other + "/bin/containerd") // may be missing
+		instant("RKE2 has begun to remove the previous runtime")
+		err = errors.Join(err, os.RemoveAll(other))
+	}
+	return err
+}
+
+func extractRuntime(c *config, image, dir string) error {
 	_, repository, _ := strings.Cut(image, "/")
 	if !slices.ContainsFunc(archives(c), func(archive string) bool { return hasImage(archive, image, "docker.io/"+repository) }) &&
 		(exists("/no-registry") || !exists("/srv/registry/"+path.Base(image))) {
 		return fmt.Errorf("failed to get runtime image %s", image)
 	}
-	return write(mark, image)
+	err := os.MkdirAll(dir+"/bin", 0o755)
+	for name, command := range runtimeFiles {
+		err = errors.Join(err, os.WriteFile(dir+"/bin/"+name, []byte("#!/bin/sh\n"+command+"\n"), 0o755))
+	}
+	if err != nil {
+		return err
+	}
+	return write(dir+"/.extracted", image)
 }
 
 func exists(name string) bool {
 	_, err := os.Stat(name)
 	return err == nil
+}
+
+// unpackOption: containerd can't unpack onto an overlay.
+func unpackOption(c *config) string {
+	var disk unix.Statfs_t
+	if unix.Statfs(filepath.Join(c.DataDir, "agent/containerd"), &disk) != nil || disk.Type == unix.OVERLAYFS_SUPER_MAGIC {
+		return "--no-unpack"
+	}
+	return "--snapshotter=overlayfs"
 }
 
 // importArchives imports the archives that are not in done. While /hold-import exists, the function imports nothing.
@@ -114,7 +154,7 @@ func importArchives(ctx context.Context, c *config, done map[string]bool) {
 	for _, name := range present {
 		if _, tried := done[name]; !tried && !exists("/hold-import") {
 			done[name] = readArchive(name, func(content io.Reader) error {
-				cmd := exec.CommandContext(ctx, "ctr", "--address="+containerdSocket, "--namespace=k8s.io", "images", "import", "--no-unpack", "-")
+				cmd := exec.CommandContext(ctx, "ctr", "--address="+containerdSocket, "--namespace=k8s.io", "images", "import", unpackOption(c), "-")
 				cmd.Stdin, cmd.Stderr = content, os.Stderr
 				return cmd.Run()
 			}) == nil

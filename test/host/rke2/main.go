@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"slices"
@@ -32,12 +33,18 @@ func run(name string, args []string) error {
 		return surroundings(context.Background())
 	case name == "kubectl":
 		return kubectl(args)
+	case name == "etcdctl":
+		return etcdctl(args)
 	case line == "--version":
 		version, err := ownVersion()
-		fmt.Printf("rke2 version %s (stand-in)\ngo version go1\n", version)
+		fmt.Printf("%s version %s (stand-in)\ngo version go1\n", name, version)
 		return err
 	case strings.HasPrefix(line, "etcd-snapshot save --name="):
 		return saveSnapshot(strings.TrimPrefix(args[2], "--name="))
+	case strings.HasPrefix(line, "certificate rotate --data-dir "):
+		return rotateCertificates(args[3])
+	case strings.HasPrefix(line, "server --cluster-reset "):
+		return reset(strings.TrimPrefix(args[len(args)-1], "--cluster-reset-restore-path="))
 	case line == "server" || line == "agent":
 		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 		defer stop()
@@ -53,14 +60,9 @@ func ownVersion() (string, error) {
 	return string(program[bytes.LastIndexByte(program, '\n')+1:]), err
 }
 
-// saveSnapshot writes the release into a file in /snapshots, which a test may omit.
-func saveSnapshot(name string) error {
-	version, err := ownVersion()
-	if err := errors.Join(err, os.WriteFile("/snapshots/"+name+"-1", []byte(version), 0o600)); err != nil {
-		return err
-	}
-	fmt.Fprintf(os.Stderr, "level=info msg=\"Snapshot %s-1 saved.\"\n", name)
-	return nil
+// instant lets a test cut the power, or fill the disk.
+func instant(what string) {
+	_ = exec.CommandContext(context.Background(), "/usr/local/sbin/instant", what).Run() // most tests do not listen
 }
 
 // kubectl reads the imitated API, knows the name of the Node, and appends its annotations to /run/annotations.
@@ -77,6 +79,10 @@ func kubectl(args []string) error {
 	switch {
 	case len(name) == 0:
 		return errors.New("no kubeconfig of the kubelet")
+	case slices.Contains(args, "--raw=/metrics"):
+		metrics, err := os.ReadFile(apiFolder + "metrics")
+		fmt.Print(string(metrics))
+		return err
 	case len(words) > 1 && words[0] == "get":
 		return get(words[1], strings.TrimPrefix(args[len(args)-1], "--output=jsonpath="))
 	case slices.Equal(words, []string{"auth", "whoami"}):

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -24,16 +25,16 @@ func node(ctx context.Context, role string) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(checkProfile(c.Profile, role), join(ctx, c, role), stageRuntime(c)); err != nil {
+	if err := errors.Join(checkProfile(c.Profile, role), checkRoute(), join(ctx, c, role)); err != nil {
 		return err
 	}
-	if err := writeState(c); err != nil {
+	if err := writeState(c, role); err != nil {
 		return err
 	}
 	if err := startComponents(ctx, c, role); err != nil {
 		return err
 	}
-	containerd := exec.CommandContext(ctx, "containerd", "--log-level=error", "--address="+containerdSocket,
+	containerd := exec.CommandContext(ctx, filepath.Join(c.DataDir, "bin/containerd"), "--log-level=error", "--address="+containerdSocket,
 		"--state="+filepath.Dir(containerdSocket), "--root="+filepath.Join(c.DataDir, "agent/containerd"))
 	containerd.Env = append(os.Environ(), "NOTIFY_SOCKET=")
 	containerd.Stderr = os.Stderr
@@ -55,6 +56,7 @@ func node(ctx context.Context, role string) error {
 				continue
 			}
 			watchArchives(ctx, c)
+			instant("RKE2 has written its files")
 			if err := notifyReady(ctx); err != nil {
 				return err
 			}
@@ -92,24 +94,29 @@ func join(ctx context.Context, c *config, role string) error {
 	return conn.Close()
 }
 
-// writeState writes the files of RKE2 that the bootstrap script uses, and the settings for the tests.
-func writeState(c *config) error {
-	self, err := os.Executable()
-	if err != nil {
+// checkRoute: if the file /uplink exists, RKE2 needs a default route to choose its address.
+func checkRoute() error {
+	routes, err := os.ReadFile("/proc/net/route")
+	if err == nil && exists("/uplink") && !strings.Contains(string(routes), "lo\t00000000") {
+		return errors.New("no default routes found")
+	}
+	return err
+}
+
+// writeState writes the files of RKE2 in RKE2's order, and the settings for the tests.
+func writeState(c *config, role string) error {
+	if err := ensureKeys(c, role); err != nil {
 		return err
+	}
+	if err := stageRuntime(c); err != nil {
+		return err
+	}
+	if role == "server" && exists(clusterFolder) {
+		if err := startEtcd(c); err != nil {
+			return err
+		}
 	}
 	settings, err := json.Marshal(c)
-	if err != nil {
-		return err
-	}
-	link := func(name, target string) error {
-		name = filepath.Join(c.DataDir, "bin", name)
-		return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.RemoveAll(name), os.Symlink(target, name))
-	}
-	return errors.Join(
-		link("kubectl", self), link("ctr", "/usr/bin/ctr"), link("crictl", "/usr/libexec/crictl"),
-		os.MkdirAll(filepath.Join(c.DataDir, "agent"), 0o700),
-		os.WriteFile(filepath.Join(c.DataDir, "agent/kubelet.kubeconfig"), []byte(c.NodeName), 0o600),
-		os.WriteFile("/run/rke2-settings.json", settings, 0o600),
-	)
+	return errors.Join(err, register(), write(filepath.Join(c.DataDir, "agent/kubelet.kubeconfig"), c.NodeName),
+		os.WriteFile("/run/rke2-settings.json", settings, 0o600))
 }

@@ -36,11 +36,11 @@ uptime_now() {
     IFS=. read -r now _ </proc/uptime
 }
 
+# free_space FOLDER: prints MiB.
+free_space() { df -Pk "$1" | awk 'NR == 2 { print int($4 / 1024) }'; }
+
 # need_space FOLDER MIB
-need_space() {
-    free=$(df -Pk "$1" | awk 'NR == 2 { print int($4 / 1024) }')
-    [ "$free" -ge "$2" ] || fail "The disk of $1 has less than $2 MiB of free space."
-}
+need_space() { [ "$(free_space "$1")" -ge "$2" ] || fail "The disk of $1 has less than $2 MiB of free space."; }
 
 # release_of PROGRAM
 release_of() {

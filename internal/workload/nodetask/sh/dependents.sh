@@ -12,8 +12,7 @@ remember_dependents() {
         if [ "$name" != "$unit" ] && printf '%s\n' "$output" | grep -Eqx 'ActiveState=(active|activating|reloading)'; then
             printf '%s\n' "$name" >>before.dependents
         fi
-        # systemctl quotes a name with a backslash.
-        printf '%s\n' "$output" | sed -n '/^ActiveState=/d; s/"//g; s/\\\\/\\/g; s/^[A-Za-z]*=//p' | tr -s ' ' '\n' |
+        printf '%s\n' "$output" | unit_names |
             while IFS= read -r other; do
                 [ -z "$other" ] || grep -qxF -- "$other" reached || printf '%s\n' "$other" >>reached
             done
@@ -21,10 +20,11 @@ remember_dependents() {
     done
 }
 
-# start_dependents: does not wait, because a unit may wait for RKE2. The start of an active unit does nothing.
+# start_dependents: does not wait, because a unit may wait for RKE2. The start of an active unit does nothing. The last
+# call comes after the files of the task are gone.
 start_dependents() {
-    [ -e before.dependents ] || return 0
-    while IFS= read -r dependent; do
+    [ ! -e before.dependents ] || dependents=$(cat before.dependents)
+    for dependent in ${dependents-}; do
         systemctl start --no-block -- "$dependent" </dev/null || printf 'failed to start %s\n' "$dependent" >&2
-    done <before.dependents
+    done
 }

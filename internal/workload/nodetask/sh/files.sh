@@ -6,8 +6,10 @@
 # entry FILE: reads a file of the journal.
 entry() {
     { IFS= read -r target && IFS= read -r folder && read -r kind; } <"$1" || return
-    new=$folder/.drover-new-${1##*/} old=$folder/.drover-old-${1##*/}
+    new=$folder/.drover-new-${1##*/} old=$folder/.drover-old-${1##*/} spare=$folder/.drover-spare-${1##*/}
 }
+
+link_or_copy() { ln -Pf "$1" "$2" 2>/dev/null || cp -a "$1" "$2"; }
 
 # record TARGET KIND
 record() {
@@ -20,7 +22,7 @@ record() {
     sync "journal/$count" journal
     entry "journal/$count"
     if [ "$2" != add ]; then
-        ln -Pf "$target" "$old" 2>/dev/null || try "keep a copy of $target" cp -a "$target" "$old"
+        try "keep a copy of $target" link_or_copy "$target" "$old"
         [ -L "$old" ] || sync "$old"
     fi
     sync "$folder"
@@ -37,6 +39,8 @@ stage_file() {
     try "write $2" cp "$1" "$new"
     chown -- "$3" "$new" 2>/dev/null || fail "failed to write $2: the host lacks the owner $3."
     try "set the mode of $2" chmod -- "$4" "$new"
+    # After a rollback that has failed, the host needs the new content again.
+    [ ! -e rolls-back ] || try "keep a link to the new $2" ln -f "$new" "$spare"
     try "write $2" sync "$new" "$folder"
 }
 
@@ -100,7 +104,7 @@ stage() {
 # discard: removes the journal with the new and former contents.
 discard() {
     for item in journal/*; do
-        if [ -f "$item" ] && entry "$item"; then rm -f "$new" "$old" || true; fi
+        if [ -f "$item" ] && entry "$item"; then rm -f "$new" "$old" "$spare" || true; fi
     done
     rm -rf journal
 }
@@ -156,16 +160,37 @@ restore() {
     return "$restored"
 }
 
-# keep_former: copies the former files and packages for the way back by hand.
-keep_former() {
-    mkdir -p "$dir/former"
-    [ ! -d packages/old ] || mv packages/old "$dir/packages"
+# apply_again: undoes restore.
+apply_again() {
     for item in journal/*; do
-        if [ ! -f "$item" ] || ! entry "$item"; then continue; fi
+        [ -f "$item" ] || continue
+        entry "$item" || return
+        # mv refuses a link to the target, which restore has not reached then.
+        if [ "$(stat -c %i "$spare" 2>/dev/null)" = "$(stat -c %i "$target" 2>/dev/null)" ]; then continue; fi
+        [ ! -e "$spare" ] || mv -fT "$spare" "$new" || return
+    done
+    apply
+}
+
+# copy_former: copies the files for the way back by hand, while a failure still costs nothing.
+copy_former() {
+    step='copy the present files'
+    mkdir former
+    for item in journal/*; do
+        [ -f "$item" ] || continue
+        entry "$item"
         if [ "$kind" = add ]; then
-            printf '%s\n' "$target" >>"$dir/added"
+            printf '%s\n' "$target" >>added
         else
-            mkdir -p "$dir/former$(dirname "$target")" && cp -pP "$old" "$dir/former$target"
+            mkdir -p "former$(dirname "$target")"
+            try "keep a copy of $target" link_or_copy "$old" "former$target"
         fi
     done
+}
+
+# keep_former: only renames, which works on a full disk.
+keep_former() {
+    [ ! -d former ] || mv former "$dir/former"
+    [ ! -f added ] || mv added "$dir/added"
+    [ ! -d packages/old ] || mv packages/old "$dir/packages"
 }

@@ -43,7 +43,8 @@ remember() {
     done >before.uids
     remember_rotation
     remember_dependents
-    sync before.* .
+    remember_runtimes
+    remember_surroundings
 }
 
 # unhealthy CAUSE
@@ -57,9 +58,22 @@ may_lack() {
     grep -q "^$1 " before.uids || return 0
     case $1 in
     # The settings of other servers can turn these off, so only time shows that the manifest stays away.
-    kube-proxy | cloud-controller-manager) lacking=20 ;;
+    kube-proxy | cloud-controller-manager) lacking=$(larger "$lacking" 20) ;;
     *) is_disabled "$1" ;;
     esac
+}
+
+# pod_works COMPONENT: sets pod to the identity of a static pod's processes. A policy or a quota can refuse the mirror
+# pod in the API. The container runtime does not know the readiness, so only time shows that the pod works.
+pod_works() {
+    uid=$(uid_of "$1")
+    pod=$(printf '%s\n' "$pods" | awk -v name="$1-$node" -v uid="$uid" '$1 == name && $2 "" == uid')
+    if [ -n "$pod" ]; then
+        [ "$(echo "$pod" | cut -d ' ' -f 3)" = True ]
+        return
+    fi
+    [ -n "$uid" ] && pod=$(crictl ps --quiet --state running --label "io.kubernetes.pod.uid=$uid" 2>/dev/null) && [ -n "$pod" ] || return
+    lacking=60
 }
 
 # check RELEASE OTHER_RELEASE: sets cause, or else sets seen to the identities of the processes that must keep running.
@@ -87,8 +101,7 @@ check() {
             [ "${1%%[-+]*}" = "${2%%[-+]*}" ] || unhealthy "RKE2 has not written the new manifest of $component" || return
             ;;
         esac
-        pod=$(printf '%s\n' "$pods" | awk -v name="$component-$node" -v uid="$(uid_of "$component")" '$1 == name && $2 "" == uid && $3 == "True"')
-        [ -n "$pod" ] || unhealthy "the static pod $component is not ready with its current manifest" || return
+        pod_works "$component" || unhealthy "the static pod $component is not ready with its current manifest" || return
         seen="$seen $pod"
     done
 }
@@ -96,11 +109,16 @@ check() {
 # await_health RELEASE OTHER_RELEASE [LIMIT SECONDS]: fails with cause unless RKE2 is healthy for some seconds with the
 # same processes. Each relapse doubles these seconds. If passive is set, the function starts and stops nothing.
 await_health() {
-    started=$passive first_lease='' renewed='' steady='' since=0 settle=${4:-5} lacked=0
+    started=$passive first_lease='' renewed='' steady='' since=0 settle=${4:-5} lacked=0 mended=0
     uptime_now
     deadline=$((now + ${3:-$(cat health-timeout)}))
     [ ! -e keys ] || [ -n "$passive" ] || deadline=$((deadline + reload_seconds + 30))
     while :; do
+        if [ -z "$passive" ] && [ "$mended" -lt 3 ] && has_empty_keys && ! is_disk_full; then
+            stop_rke2
+            remove_empty_keys
+            started='' mended=$((mended + 1))
+        fi
         if [ -z "$started" ] && systemctl start --no-block "$unit"; then
             started=yes
             # The health of the node may need these units.
@@ -136,6 +154,8 @@ errors() {
 # diagnosis: prints the last errors of the static pods with a new manifest, of the kubelet, and of RKE2. The result has
 # a limit, so the pod that the cause names comes first.
 diagnosis() {
+    ! is_disk_full || printf ' The disk of %s is full.' "$data"
+    layer_advice
     named='' others=''
     for component in $components; do
         case $cause in *" $component "*) named=$component ;; *) others="$others $component" ;; esac

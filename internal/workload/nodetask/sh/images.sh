@@ -8,6 +8,8 @@ has_image() { crictl inspecti "$1" >/dev/null 2>&1; }
 
 ctr() (
     socket=$(sed -n 's|^runtime-endpoint: *\(unix://\)\{0,1\}||p' "$data/agent/etc/crictl.yaml" 2>/dev/null || true)
+    snapshotter=$(current_value snapshotter)
+    export CONTAINERD_SNAPSHOTTER="${snapshotter:-overlayfs}"
     timeout 900 "$data/bin/ctr" --address "${socket:-/run/k3s/containerd/containerd.sock}" --namespace k8s.io "$@" </dev/null
 )
 

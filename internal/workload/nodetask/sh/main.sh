@@ -1,40 +1,8 @@
 # shellcheck shell=sh disable=SC2154 # common.sh sets the variables.
 # The last part of task.sh. Usage: task.sh install|recover|run|clean|again
-# The name of the file phase.* is the phase of a switch: stage, apply, restart, check, and for a revert restore, reset
-# and recheck. The data of etcd change in the phases restart and reset. Each phase can be repeated.
-
-# The start of the unit includes ExecStartPre, so RKE2 starts only after the files are whole.
-install_unit() {
-    file=/etc/systemd/system/drover-task.service
-    cat >"$file.new" <<UNIT
-[Unit]
-Description=Drover's task on this host
-ConditionPathExists=/var/lib/rancher/drover/current/work/task.sh
-RequiresMountsFor=/var/lib/rancher/drover
-Before=rke2-server.service rke2-agent.service
-StartLimitIntervalSec=0
-
-[Service]
-Type=simple
-EnvironmentFile=-/etc/default/rke2-$service
-EnvironmentFile=-/etc/sysconfig/rke2-$service
-ExecStartPre=/bin/sh /var/lib/rancher/drover/current/work/task.sh recover
-ExecStart=/bin/sh /var/lib/rancher/drover/current/work/task.sh run
-TimeoutStartSec=900
-SuccessExitStatus=143
-Restart=on-failure
-RestartSec=5
-
-[Install]
-WantedBy=multi-user.target
-UNIT
-    chmod 644 "$file.new"
-    sync "$file.new"
-    mv "$file.new" "$file"
-    systemctl daemon-reload
-    systemctl enable --quiet drover-task.service
-    sync /etc/systemd/system /etc/systemd/system/multi-user.target.wants
-}
+# The name of the file phase.* is the phase of a switch: stage, apply, restart, check and end. A revert has restore,
+# reset and recheck. A rollback that fails goes on with forward, and then with check. The data of etcd change in the
+# phases restart, reset and forward. Each phase can be repeated.
 
 enter() {
     mv "phase.$phase" "phase.$1"
@@ -43,11 +11,16 @@ enter() {
     echo "phase $phase"
 }
 
+# clean: the directory of the task goes last, because a boot repeats the rest only while that directory exists.
 clean() {
+    folders=$(sed -sn 2p journal/* 2>/dev/null | sort -u)
     discard
     drop_images
     rm -f "$own_copy"
+    remove_hold
+    printf '%s\n' "$folders" | while IFS= read -r folder; do [ ! -d "$folder" ] || sync "$folder" || true; done
     systemctl disable --quiet drover-task.service || true
+    sync_disks || true
     mv "$work" "$dir/trash"
     rm -rf "$dir/trash"
 }
@@ -60,15 +33,20 @@ store() {
     sync "$dir"
 }
 
-# finish VERB STATE MESSAGE
+# finish VERB STATE MESSAGE: a result must not reach the disk before what it reports.
 finish() {
     trap - EXIT
     [ "$1 $2" = 'prepare Succeeded' ] || rm -rf reserve downloads release
     # A failed start of RKE2 has canceled the start of these units.
     [ "$2" = Canceled ] || start_dependents
+    sync_disks
+    trust_layers
     store "$@"
     printf '%s: %s%s\n' "$1" "$2" "${3:+: ${3# }}"
-    [ "$1 $2" = 'prepare Succeeded' ] || clean
+    [ "$1 $2" != 'prepare Succeeded' ] || exit 0
+    clean
+    # In recover, RKE2 waits for the end of this process.
+    case $command-$2 in run-Reverted | run-Failed) outlast_full_disk ;; esac
     exit 0
 }
 
@@ -83,7 +61,10 @@ check_before_download() {
     note_settings
     discard
     check_data
+    check_space
     [ -e snapshot ] || check_rotation
+    unpack_doubtful_layers
+    note_layers
     # On a host with image archives, the archives of the new release may have these images.
     for file in "$data"/agent/images/*.tar* "$artifacts/$to"; do [ ! -e "$file" ] || return 0; done
     pull_new_images
@@ -100,23 +81,12 @@ prepare() {
     check_before_download
     fetch_release
     pull_new_images
+    check_space
     stage
     discard
     [ -e snapshot ] || prepare_guard
     : >phase.none
-    find . -exec sync {} +
     finish prepare Succeeded "$remarks"
-}
-
-save_snapshot() {
-    [ ! -e reversible ] && [ ! -e alone ] && [ ! -e snapshot ] && [ "$service" = server ] && has_etcd || return 0
-    taken=$(date -u +%Y-%m-%dT%H:%M:%SZ) # the time in the name is rounded, and can be after the snapshot
-    try 'save a local snapshot of etcd' timeout 300 "$program" etcd-snapshot save --name="before-${dir##*/}" --etcd-s3=false
-    name=$(printf '%s\n' "$output" | sed -n 's/.*Snapshot \([^ ]*\) saved.*/\1/p' | head -n 1)
-    saved="The local snapshot ${name:-before-${dir##*/}} has the data from before the change."
-    remarks="$remarks $saved"
-    echo "$saved"
-    [ ! -e rolls-back ] || copy_snapshot "$name" "$taken"
 }
 
 begin() {
@@ -128,13 +98,21 @@ begin() {
     [ "$installed" != "$to" ] || rm -rf packages
     stage
     check_data
+    check_space
+    copy_former
     save_snapshot
+    install_hold
+    note_layers
+    step='note the state of the host'
     remember
     printf '%s' "$remarks" >remarks
-    sync remarks
+    sync_disks
     trap - EXIT
     enter apply
 }
+
+# note FILE TEXT: a full disk must not stop a revert.
+note() { { printf '%s' "$2" >"$1.new" && sync "$1.new" && mv "$1.new" "$1"; } || true; }
 
 # give_up CAUSE: begins the revert, or ends a change that can't be reverted. In the phase apply, the new release has not run.
 give_up() {
@@ -150,7 +128,7 @@ give_up() {
         if [ ! -e reversible ] || [ -e token ]; then failed "The host keeps the new state, because the change can't be reverted." "$1"; fi
     fi
     printf 'reverting: %s\n' "$1"
-    { printf '%s' "$1" >cause && sync cause; } || true
+    note cause "$1"
     enter restore
 }
 
@@ -159,22 +137,59 @@ failed() {
     keep_former || true
     keep_check || true
     held=''
-    [ ! -e "$hold_unit" ] || held=" RKE2 does not start until you remove $hold_unit."
+    [ ! -e "$hold" ] || held=" The installed release may not fit the data, so RKE2 does not start until you remove $hold."
     finish switch Failed "$1$(cat remarks)$(rotation_remarks) The previous files are in $dir/former.$held $2"
 }
+
+# is_installed RELEASE
+is_installed() { [ "$(release_of "$(cat before.program)")" = "$1" ]; }
+
+last_line() { printf '%s\n' "$1" | tail -n 1 | redact; }
 
 # repair: makes the files whole, with the new or the former state.
 repair() {
     if [ "$phase" = apply ]; then
         # The files for a restore may not fit the present data.
-        if error=$({ [ ! -e snapshot ] || hold_rke2; } && apply 2>&1); then enter restart; else give_up "failed to apply the change: $(echo "$error" | tail -n 1 | redact)"; fi
+        if error=$({ [ ! -e snapshot ] || hold_rke2; } && apply 2>&1); then enter restart; else give_up "failed to apply the change: $(last_line "$error")"; fi
     fi
-    if [ "$phase" = restore ]; then
-        # The previous release must not start with the data of the new one.
-        if [ -e snapshot ] || [ -e rolling-back ]; then hold_rke2 || true; fi
-        error=$(restore 2>&1) || failed "The host has failed to restore the previous state: $(echo "$error" | tail -n 1 | redact)." "$(cat cause)"
+    [ "$phase" = restore ] || return 0
+    if [ -e snapshot ] || [ -e rolling-back ]; then
+        # The previous release must not start with the data of the new one. Newer releases of systemd ask no condition
+        # when they restart a service. A stop would cancel the start that a boot has queued.
+        hold_rke2 || true
+        [ "$(systemctl is-active "$unit")" = inactive ] || stop_rke2
+    fi
+    if error=$(restore 2>&1); then
         enter reset
+        return
     fi
+    error="The host has failed to restore the previous state: $(last_line "$error")."
+    if [ -e rolling-back ]; then
+        give_up_rollback "$error"
+    elif [ -e snapshot ] && is_installed "$(cat before.release)"; then
+        note restore.failed "$error"
+        enter reset
+    else
+        failed "$error" "$(cat cause)"
+    fi
+}
+
+# give_up_rollback CAUSE: the data of the new release are then the best that the host has.
+give_up_rollback() {
+    printf 'giving up the rollback: %s\n' "$1"
+    note remarks "$(cat remarks) The rollback has failed, so the host has started the new release with its data again: ${1%.}."
+    enter forward
+}
+
+# go_forward: undoes a rollback.
+go_forward() {
+    hold_rke2 || true
+    rm -f "$own_copy"
+    take_kept_data
+    error=$(apply_again 2>&1) || is_installed "$to" ||
+        failed "The host has failed to install the new release again: $(last_line "$error")." "$(cat cause)"
+    rm -f rolling-back before.lost
+    enter check
 }
 
 # stop_rke2: unlike a restart, a stop ends in time, and proves that an active service is a new process.
@@ -199,56 +214,91 @@ restart() {
         enter check
     else
         give_up "$cause"
-        repair
     fi
+}
+
+check_change() {
+    release_rke2
+    failure=''
+    [ ! -e rotate.failed ] || failure="failed to rotate the certificates: $(cat rotate.failed). "
+    if ! await_health "$to" "$before"; then
+        give_up "${failure}RKE2 was not healthy within $(cat health-timeout) seconds: $cause.$(diagnosis || true)"
+    elif [ -n "$failure" ]; then
+        give_up "${failure}RKE2 is healthy."
+    else
+        # The end removes the archives from which RKE2 could unpack its runtime again.
+        sync_disks
+        enter end
+    fi
+}
+
+end_change() {
+    end_success
+    remove_ways_back
+    rm -f "$known_layers"
+    finish switch Succeeded "$(cat remarks)"
+}
+
+# go_back_data: runs when the host has its previous files again.
+go_back_data() {
+    stop_rke2
+    [ ! -e snapshot ] || take_kept_data
+    if [ ! -e rolling-back ] || roll_back_data; then enter recheck; else give_up_rollback "$cause"; fi
+}
+
+check_revert() {
+    release_rke2
+    if await_health "$before" "$to"; then
+        remove_backups
+        health='and RKE2 is healthy again'
+    else
+        health="but RKE2 is still not healthy: $cause"
+    fi
+    [ ! -e restore.failed ] || failed "$(cat restore.failed) $(restored), $health." "$(cat cause)"
+    finish switch Reverted "$(restored), $health.$(losses) $(cat cause)"
 }
 
 switch() {
     [ "$phase" != none ] || begin
     before=$(cat before.release)
+    await_route
+    while :; do
+        case $phase in
+        apply | restore) repair ;;
+        restart) restart ;;
+        check) check_change ;;
+        end) end_change ;;
+        reset) go_back_data ;;
+        recheck) check_revert ;;
+        forward) go_forward ;;
+        *) exit 1 ;;
+        esac
+    done
+}
+
+# recover: runs before each start of the task, and at a boot before RKE2.
+recover() {
+    case $phase in none | stage | '*') return 0 ;; esac
+    [ ! -e "$dir/switch.result" ] || return 0
+    await_mounts
+    [ "$phase" = end ] || remove_unsynced_runtimes
     repair
-    [ "$phase" != restart ] || restart
-    if [ "$phase" = check ]; then
-        [ ! -e snapshot ] || release_rke2
-        failure=''
-        [ ! -e rotate.failed ] || failure="failed to rotate the certificates: $(cat rotate.failed). "
-        if ! await_health "$to" "$before"; then
-            give_up "${failure}RKE2 was not healthy within $(cat health-timeout) seconds: $cause.$(diagnosis || true)"
-        elif [ -n "$failure" ]; then
-            give_up "${failure}RKE2 is healthy."
-        else
-            end_success
-            remove_ways_back
-            finish switch Succeeded "$(cat remarks)"
-        fi
-        repair
-    fi
-    if [ "$phase" = reset ]; then
-        stop_rke2
-        go_back_data
-        enter recheck
-    fi
-    if [ -e snapshot ] || [ -e rolling-back ]; then release_rke2; fi
-    if await_health "$before" "$to"; then
-        remove_backups
-        finish switch Reverted "$(restored), and RKE2 is healthy again.$(losses) $(cat cause)"
-    fi
-    finish switch Reverted "$(restored), but RKE2 is still not healthy: $cause.$(losses) $(cat cause)"
 }
 
 # A shutdown is no result: the task continues after the boot.
 trap 'trap - EXIT; exit 143' TERM
-phase=$(echo phase.*)
+command=$1 phase=$(echo phase.*)
 phase=${phase#phase.}
-case $1 in
+case $command in
 install) install_unit ;;
 clean) clean ;;
 again) check_again ;;
-recover) [ -e "$dir/switch.result" ] || repair ;;
+recover) recover ;;
 run)
     if [ -e "$dir/switch.result" ] || grep -qsxE 'Blocked|Needless' "$dir/prepare.result"; then
         clean
     elif [ "$phase" = stage ]; then
+        remove_unsynced_snapshot
         finish switch Canceled 'The switch was interrupted before the first change.'
     elif [ -e "$dir/begun" ]; then
         switch

@@ -16,12 +16,11 @@ as_before() {
     esac
 }
 
-# list_parts: prints the keys and files that the switch has changed. Fails if a copy of a previous file is missing.
+# list_parts: prints the keys and files that the switch has changed.
 list_parts() {
     for item in journal/*; do
         [ -f "$item" ] || continue
         entry "$item" || return
-        [ "$kind" != replace ] || cmp -s "$old" "$dir/former$target" || return
         if [ "$target" = "$(readlink -m "$config")" ]; then
             sed -n -e 's/^list //p' -e 's/^scalar //p' merged | while read -r key; do as_before key "$key" || echo "key $key"; done
         else
@@ -42,7 +41,7 @@ keep_check() {
         : >check/token || return
         if [ "$service" = server ] || [ -e token.differs ]; then key_of "$(cat token)" >check/token.key || return; fi
     fi
-    sync check/* check && mv check "$dir/check"
+    mv check "$dir/check"
 }
 
 # need_change: a host that an operator has taken back is healthy too. To go forward, the operator may undo the part that
@@ -73,6 +72,7 @@ check_again() {
     # The check runs again and again, so a pod that crashes must not pass in a short healthy period.
     await_health "$to" "$(cat before.release)" 15 20 >&2 || fail "$cause"
     step='end the change'
+    sync_disks
     end_success >&2
     start_dependents
     store switch Succeeded "RKE2 has become healthy after the time limit.$(cat remarks)"

@@ -1,10 +1,16 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # The parts of task.sh share variables.
 # Fetches the new release into the folder "release" (an archive), or both releases into "packages" (RPM).
 
-# check_binary ORIGIN
+# check_binary ORIGIN: runs a copy beside the installed binary, because other disks may be mounted with noexec. RKE2
+# takes its name from the command.
 check_binary() {
-    try "run the binary of RKE2 $to" timeout 60 release/bin/rke2 --version
-    found=$(release_of release/bin/rke2)
+    count=0
+    mkdir journal
+    stage_file release/bin/rke2 "$program" 0:0 755
+    ln -s "$new" downloads/rke2
+    try "run the binary of RKE2 $to" timeout 60 downloads/rke2 --version
+    found=$(release_of downloads/rke2)
+    discard
     [ "$found" = "$to" ] || fail "$1 contains RKE2 ${found:-of an unknown release}, not $to."
 }
 
@@ -98,7 +104,7 @@ fetch_rpm() {
 
 # install_packages old|new: a scriptlet of the removed package must not restart RKE2.
 install_packages() {
-    [ ! -d packages ] || { timeout 300 rpm --upgrade --force --nopostun "packages/$1"/*.rpm && sync; }
+    [ ! -d packages ] || { timeout 300 rpm --upgrade --force --nopostun "packages/$1"/*.rpm && sync -f /usr /etc /var/lib; }
 }
 
 # check_installation: sets method.

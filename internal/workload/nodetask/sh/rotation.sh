@@ -24,7 +24,7 @@ supervisor_key() {
 }
 
 # backups: prints the folders in which RKE2 keeps former certificates with their private keys.
-backups() { find "$data/server" "$data/agent" -maxdepth 1 -type d -name 'tls-[0-9]*' 2>/dev/null || true; }
+backups() { find "$data/server/" "$data/agent/" -maxdepth 1 -type d -name 'tls-[0-9]*' 2>/dev/null || true; }
 
 new_backups() { [ ! -e certificates ] || backups | grep -vxFf before.backups || true; }
 

@@ -31,13 +31,21 @@ set_up() {
 
 sync() { count_step; }
 journalctl() { :; }
-df() { printf '\n- - - 9999999\n'; }
-timeout() { shift && TASK=$$ "$@"; } # count_step ends the task, also from a program of the task
+df() { printf '\n- - - %s\n' "$(cat "$ROOT/free" 2>/dev/null || echo 9999999)"; }
 
-# sleep: moves the clock of the host by five seconds. The API server gets the file metrics.SECOND at that second.
+timeout() {
+    case $1 in --*) shift ;; esac
+    case $* in *--cluster-reset*) echo "$1 ${HTTPS_PROXY-}" >>"$ROOT/resets" && { [ ! -e "$ROOT/reset-hangs" ] || return 124; } ;; esac
+    shift
+    TASK=$$ "$@" # count_step ends the task, also from a program of the task
+}
+
+# sleep: moves the clock of the host by five seconds. The API server gets the file metrics.SECOND at that second, and the
+# file freed.SECOND ends a lack of space.
 sleep() {
     IFS=. read -r second _ <"$ROOT/proc/uptime"
     echo "$((second + 5)).0" >"$ROOT/proc/uptime"
+    [ ! -e "$ROOT/freed.$second" ] || rm "$ROOT/free"
     [ ! -e "$ROOT/metrics.$second" ] || cp "$ROOT/metrics.$second" "$ROOT/metrics"
 }
 
@@ -186,7 +194,13 @@ start() {
     certificate=$D/server/tls/serving-kube-apiserver.crt component=kube-apiserver
     [ "$SERVICE" = server ] || certificate=$D/agent/client-kube-proxy.crt component=kube-proxy
     # An agent requests new certificates at each start.
-    if [ ! -e "$certificate" ] || [ "$SERVICE" = agent ]; then date +%s%N >"$certificate"; fi
+    if [ ! -e "$certificate" ] || [ "$SERVICE" = agent ]; then
+        date +%s%N >"$certificate"
+        if [ -e "$ROOT/fills-disk" ]; then mv "$ROOT/fills-disk" "$ROOT/free"; fi
+        [ ! -e "$ROOT/free" ] || : >"$certificate"
+        if rm "$ROOT/loses-certificate" 2>/dev/null; then : >"$certificate"; fi
+    fi
+    [ -s "$certificate" ] || return
     [ -e "$ROOT/old-pods" ] || printf '  uid: u%s\n  - --encryption-provider-config=%s\n' "$(cat "$certificate")" \
         "$D/server/cred/encryption-config.json" >"$D/agent/pod-manifests/$component.yaml"
     [ "$SERVICE" = agent ] || listen
@@ -217,7 +231,7 @@ kubectl() {
     *bootID*) cat "$ROOT/reported-boot" 2>/dev/null || cat "$BOOT_ID" ;;
     *' get node '*) echo 'v1.34.2+rke2r1 True' ;;
     *' get lease '*) cat "$ROOT/proc/uptime" ;;
-    *' get pods '*) awk '$1 == "uid:" { name = FILENAME; gsub(/.*\/|\.yaml/, "", name); print name "-n", $2, "True" }' "$D"/agent/pod-manifests/* ;;
+    *' get pods '*) [ -e "$ROOT/no-mirror-pods" ] || awk '$1 == "uid:" { name = FILENAME; gsub(/.*\/|\.yaml/, "", name); print name "-n", $2, "True" }' "$D"/agent/pod-manifests/* ;;
     # Secrets are unreadable during some rotations.
     *) echo "kubectl $*" >>"$ROOT/commands" && return 1 ;;
     esac

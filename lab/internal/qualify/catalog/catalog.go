@@ -56,7 +56,7 @@ func labSuites() []qualify.Check {
 }
 
 func suiteChecks(b Brought) []qualify.Check {
-	host := needsPrograms(target("host", "envtest host-test", 20), map[string]string{"debootstrap": "debootstrap", "systemd-nspawn": "systemd-container"})
+	host := needsPrograms(target("host", "envtest host-test", 45), map[string]string{"debootstrap": "debootstrap", "systemd-nspawn": "systemd-container", "mkfs.xfs": "xfsprogs"})
 	lint := target("lint", "lint", 15)
 	lint.Inputs = ofSuite()
 	return []qualify.Check{
