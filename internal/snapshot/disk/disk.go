@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/nodetask"
@@ -49,7 +51,9 @@ type Disk struct {
 	// Machine and Node name the server.
 	Machine, Node string
 	Supervisor    Supervisor
-	Cluster       nodetask.Streams
+	// Former is the directory of the spec, if a file of the user has chosen another one. Earlier releases have saved there.
+	Former  Supervisor
+	Cluster nodetask.Streams
 }
 
 // Opener opens the disks of servers.
@@ -73,19 +77,33 @@ func (o Opener) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (
 	if !m.Status.NodeRef.IsDefined() {
 		return nil, fmt.Errorf("the status of Machine %s names no Node yet", m.Name)
 	}
+	var node *corev1.Node
 	session, err := o.Connector.Open(ctx, s)
 	if err == nil {
-		_, err = session.Workload.Node(ctx, m.Status.NodeRef.Name)
+		node, err = session.Workload.Node(ctx, m.Status.NodeRef.Name)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("snapshots on the host need the API of the cluster; without it, restore by hand (%soperate/without-bucket.md#restore-by-hand): %w", model.Manual, err)
 	}
 	client, err := o.Connector.Supervisor(ctx, s, m.Name)
-	client.SnapshotDirectory = directoryOf(cp, m)
-	return &Disk{Machine: m.Name, Node: m.Status.NodeRef.Name, Supervisor: client, Cluster: session.Workload}, err
+	d := &Disk{Machine: m.Name, Node: node.Name, Cluster: session.Workload}
+	d.Supervisor, d.Former = inDirectories(client, node, directoryOf(cp, m))
+	return d, err
 }
 
-// directoryOf returns where a server writes its snapshots. A change of the spec may not have reached the server yet.
+// inDirectories returns a client for the directory with which RKE2 runs, and one for that of the spec if they differ.
+func inDirectories(client supervisor.Client, node *corev1.Node, ofSpec string) (current, former Supervisor) {
+	client.SnapshotDirectory = ofSpec
+	config, _ := render.Reported(node.Annotations)
+	reported := config.Value("etcd-snapshot-dir").Text
+	if reported == "" || path.Clean(reported) == path.Clean(ofSpec) {
+		return client, nil
+	}
+	former, client.SnapshotDirectory = client, reported
+	return client, former
+}
+
+// directoryOf returns the directory that Drover has given a server. A change of the spec may not have reached the server yet.
 func directoryOf(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) string {
 	config, isRecorded := desired.RecordedServerConfig(m)
 	if !isRecorded {
@@ -96,17 +114,33 @@ func directoryOf(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) stri
 
 // List returns the files whose names begin with a prefix.
 func (d *Disk) List(ctx context.Context, prefix string) ([]bucket.Object, error) {
-	files, err := d.Supervisor.Snapshots(ctx)
+	current, former, err := d.files(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("failed to list the snapshots on Node %s: %w", d.Node, err)
+		return nil, err
 	}
 	var out []bucket.Object
-	for _, f := range files {
+	for _, f := range slices.Concat(current, former) {
 		if strings.HasPrefix(f.Name, prefix) {
 			out = append(out, bucket.Object{Name: f.Name, Size: f.Size, Modified: f.Modified, HostPath: f.Path, Metadata: map[string]string{bucket.NodeName: d.Node}})
 		}
 	}
 	return out, nil
+}
+
+// files returns the files of both directories. A name counts once, because two paths may lead to one directory.
+func (d *Disk) files(ctx context.Context) (current, former []supervisor.Snapshot, err error) {
+	current, err = d.Supervisor.Snapshots(ctx)
+	if err == nil && d.Former != nil {
+		former, err = d.Former.Snapshots(ctx)
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("failed to list the snapshots on Node %s: %w", d.Node, err)
+	}
+	return current, slices.DeleteFunc(former, func(f supervisor.Snapshot) bool { return hasName(current, f.Name) }), nil
+}
+
+func hasName(files []supervisor.Snapshot, name string) bool {
+	return slices.ContainsFunc(files, func(f supervisor.Snapshot) bool { return f.Name == name })
 }
 
 // Stat returns one file. The error is bucket.ErrNotFound if there is none.
@@ -147,11 +181,14 @@ func (d *Disk) PutBeside(ctx context.Context, other bucket.Object, name, local s
 
 // Delete deletes a file, if it exists. Only a listed name reaches RKE2, which would follow a path out of its directory.
 func (d *Disk) Delete(ctx context.Context, name string) error {
-	_, err := d.Stat(ctx, name)
-	if err == nil {
+	current, former, err := d.files(ctx)
+	switch {
+	case hasName(current, name):
 		err = d.Supervisor.DeleteSnapshot(ctx, name)
+	case hasName(former, name):
+		err = d.Former.DeleteSnapshot(ctx, name)
 	}
-	if err != nil && !errors.Is(err, bucket.ErrNotFound) {
+	if err != nil {
 		return fmt.Errorf("failed to delete snapshot %s on Node %s: %w", name, d.Node, err)
 	}
 	return nil

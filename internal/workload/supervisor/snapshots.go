@@ -44,6 +44,8 @@ type snapshotRequest struct {
 	Directory string `json:"dir,omitempty"`
 	// Retention is always 0. Otherwise a new snapshot deletes older ones whose names begin alike.
 	Retention int `json:"retention"`
+	// Compress is always false. etcd syncs a snapshot, but RKE2 zips it without a sync, and deletes the original.
+	Compress bool `json:"compress"`
 }
 
 func (c Client) askForSnapshots(ctx context.Context, request snapshotRequest, into any) error {

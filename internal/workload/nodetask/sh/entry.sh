@@ -34,7 +34,7 @@ report() {
 
 # check_again: checks a host whose switch has failed. After a later task, the state of the host is not that of this change.
 check_again() {
-    [ -e "$dir/check/task.sh" ] && [ "$(readlink "$current")" = "tasks/$id" ] && [ "$(head -n 1 "$dir/switch.result")" = Failed ] || return 0
+    [ -e "$dir/check/task.sh" ] && [ "$(readlink "$current")" = "tasks/$id" ] || return 0
     cause=$(sh "$dir/check/task.sh" again) || [ "$(head -n 1 "$dir/switch.result")" != Failed ] ||
         answer Failed "$(tail -n +2 "$dir/switch.result") The latest check has failed too: ${cause%.}."
 }

@@ -106,6 +106,8 @@ discard() {
     for item in journal/*; do
         if [ -f "$item" ] && entry "$item"; then rm -f "$new" "$old" "$spare" || true; fi
     done
+    # Without the journal, nothing would remove a file that a power loss brings back.
+    sed -sn 2p journal/* 2>/dev/null | sort -u | while IFS= read -r folder; do [ ! -d "$folder" ] || sync "$folder" || true; done
     rm -rf journal
 }
 

@@ -13,12 +13,10 @@ enter() {
 
 # clean: the directory of the task goes last, because a boot repeats the rest only while that directory exists.
 clean() {
-    folders=$(sed -sn 2p journal/* 2>/dev/null | sort -u)
     discard
     drop_images
     rm -f "$own_copy"
     remove_hold
-    printf '%s\n' "$folders" | while IFS= read -r folder; do [ ! -d "$folder" ] || sync "$folder" || true; done
     systemctl disable --quiet drover-task.service || true
     sync_disks || true
     mv "$work" "$dir/trash"

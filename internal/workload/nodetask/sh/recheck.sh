@@ -64,8 +64,8 @@ need_change() {
     [ -n "$kept" ] || fail 'the host has its previous settings and files'
 }
 
-# check_again: turns Failed into Succeeded, or else prints the cause and fails. RKE2 and its pods are not touched.
-check_again() {
+# succeed_late: turns Failed into Succeeded, or else prints the cause and fails. RKE2 and its pods are not touched.
+succeed_late() {
     trap 'printf "%.400s\n" "${problem:-failed to $step}"' EXIT
     step='check the health' passive=yes
     need_change
@@ -77,5 +77,11 @@ check_again() {
     start_dependents
     store switch Succeeded "RKE2 has become healthy after the time limit.$(cat remarks)"
     trap - EXIT
+}
+
+# check_again: the way back has secrets, so a power loss after the result must not keep it.
+check_again() {
+    grep -qx Succeeded "$dir/switch.result" || succeed_late
     remove_ways_back
+    sync "$dir"
 }
