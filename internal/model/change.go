@@ -62,11 +62,14 @@ type Change struct {
 	For time.Duration `json:"forNanoseconds,omitzero"`
 	// Version is the RKE2 release after the change.
 	Version string `json:"version,omitzero"`
-	// Desired is true while the change leads to the current spec.
+	// Desired is true while the change leads to the current spec, or is a renewal that was prepared under that spec.
 	Desired bool `json:"desired,omitzero"`
 	// Purpose is what the change was prepared for. A purpose with a request of its own is Desired while the request lasts.
 	// A rotation or a renewal that no longer fits the server counts as ForChange.
 	Purpose RestartPurpose `json:"prepares,omitzero"`
+	// AfterRevert is true for a renewal on a host that has reverted the change to the current spec. That change is in
+	// StepEnded again after the renewal.
+	AfterRevert bool `json:"afterRevert,omitzero"`
 	// RestoresOnFailure is true if the host goes back to its snapshot after a failure that it can't revert.
 	RestoresOnFailure bool `json:"restoresOnFailure,omitzero"`
 	// NeedsDrain is true if the minor version changes, or the Purpose always drains.
@@ -106,7 +109,7 @@ func (m Machine) MayBeDownForRestart() bool {
 }
 
 // PrepareChange makes a host download and check a change in place. The change begins with
-// StepPrepare. An earlier change in StepPrepare or StepEnded is forgotten.
+// StepPrepare. An earlier change in StepPrepare or StepEnded is forgotten, but a renewal keeps a reverted change.
 type PrepareChange struct {
 	Machine string         `json:"machine"`
 	Purpose RestartPurpose `json:"prepares,omitzero"`

@@ -67,11 +67,15 @@ type Machine struct {
 	Irreversible bool `json:"irreversible,omitzero"`
 	// Renewal is the item of Outdated about expiring certificates, empty for none.
 	Renewal string `json:"renewal,omitzero"`
+	// CertificatesExpireAt is zero without a Renewal.
+	CertificatesExpireAt time.Time `json:"certificatesExpireAt,omitzero"`
 	// Change is the Machine's change in place, nil for none.
 	Change *Change `json:"change,omitzero"`
 	// Due lists the restarts that have a request of their own, in the order of the purposes. They do not make the Machine
 	// outdated, so no rule replaces a server for them. A change and a renewal are in Outdated instead.
 	Due []RestartPurpose `json:"due,omitzero"`
+	// MayHaveBooted is true if a reboot is due for a Machine that is newer than the request. Only its host knows.
+	MayHaveBooted bool `json:"mayHaveBooted,omitzero"`
 	// Superseded is true for an outdated Machine that was created for a change which
 	// the spec no longer asks for, while servers from before that change exist.
 	Superseded bool `json:"superseded,omitzero"`
@@ -243,6 +247,10 @@ type Node struct {
 // a join for as long as RKE2 runs, but a server whose first boot succeeds joins
 // within minutes.
 const JoinTime = 20 * time.Minute
+
+// LastRenewalDays is how long before the expiry certificates are renewed in place at the latest. A server with expired
+// certificates runs no task.
+const LastRenewalDays = 7
 
 // SlowJoin is how long a server may be without an etcd member before its join
 // counts as slow.

@@ -30,6 +30,8 @@ type Observation struct {
 
 	// WorkerRestarts are the workers that have to reboot or to renew their certificates.
 	WorkerRestarts WorkerRestarts `json:"workerRestarts,omitzero"`
+	// WorkersExpireAt is the first expiry of a worker's certificates, zero unless a worker is due. It is for messages only.
+	WorkersExpireAt time.Time `json:"workersExpireAt,omitzero"`
 	// Operation is the operation that was requested or is in progress.
 	Operation
 
@@ -90,6 +92,8 @@ type ControlPlane struct {
 	HeldBy HoldSetting `json:"heldBy,omitzero"`
 	// ClosedWindow is nil while a rollout may begin a server at this time.
 	ClosedWindow *ClosedWindow `json:"closedWindow,omitzero"`
+	// InvalidWindows is true if the maintenance windows can't be read. One of the Problems has the cause.
+	InvalidWindows bool `json:"invalidWindows,omitzero"`
 	// Slot is the state under the limit of concurrent rollouts.
 	Slot Slot `json:"place,omitzero"`
 	// HealthPolicy is the health that a rollout waits for.
@@ -121,6 +125,8 @@ type Cluster struct {
 	Deleting bool   `json:"deleting,omitzero"`
 	// Paused is true while the Cluster or the control plane is paused.
 	Paused bool `json:"paused,omitzero"`
+	// ManagesItself is true if the cluster is its own management cluster. It is read only with restoreOnFailure.
+	ManagesItself bool `json:"managesItself,omitzero"`
 	// InfrastructureReady is status.initialization.infrastructureProvisioned.
 	InfrastructureReady bool `json:"infrastructureReady,omitzero"`
 	// Endpoint is host:port of the control-plane endpoint, empty until set.

@@ -65,6 +65,9 @@ func (v *view) restartGivesWay(restarts *model.Machine) bool {
 	if _, lower := v.downgrade(); lower {
 		return true
 	}
+	if v.operationStep() == noOperation && !hasRenewal(restarts) && v.isRenewalUrgent() {
+		return true
+	}
 	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
 		lasts := (m.Node.Known && v.IsNotReady(m)) || m.UnhealthyFor >= model.FailureAfter
 		return lasts && !v.IsHealthy(m) && !v.isRepairedByChange(m)

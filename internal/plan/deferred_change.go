@@ -53,6 +53,10 @@ func (v *view) newServersKeepVersion() bool {
 func (v *view) deferringChange(action model.Action) model.Action {
 	switch a := action.(type) {
 	case model.CreateMachine:
+		if a.Purpose == model.Surge && v.renewalCopies != "" {
+			a.Like = v.renewalCopies
+			return a
+		}
 		if a.Purpose != model.First && (v.onlyRenews || v.newServersKeepVersion()) {
 			a.Like = v.example()
 			return a
@@ -87,51 +91,4 @@ func isBetterExample(m, than *model.Machine) bool {
 		return isUpgraded
 	}
 	return m.Created.After(than.Created)
-}
-
-// renewsFirst reports whether certificates expire while a change waits in the queue or for a check, possibly for weeks.
-// A revert, and a restart that has begun with the change, come first.
-func renewsFirst(s *model.Observation) bool {
-	// A check also fails for a while after each server of a good rollout.
-	stuck := failsCheck(s) && s.FailingFor >= s.ControlPlane.HealthPolicy.Timeout
-	waits := stuck || s.ControlPlane.Slot == model.SlotQueued
-	if !waits || s.Restore != nil || s.Rotation.Active() {
-		return false
-	}
-	due := false
-	for i := range s.Machines {
-		m := &s.Machines[i]
-		if m.Superseded || (m.Restarting() && m.Change.Purpose != model.ForRenewal) {
-			return false
-		}
-		due = due || m.Renewal != ""
-	}
-	return due
-}
-
-// withoutPendingChange returns the Observation that there would be if the spec had not changed. The rules then renew
-// the certificates as in any other control plane.
-func withoutPendingChange(s model.Observation) model.Observation {
-	s.ControlPlane.Slot = model.SlotNotNeeded
-	s.ControlPlane.HealthPolicy.Waived = true
-	*s.WorkerRestarts.AfterChanges() = model.WorkerQueue{}
-	s.Machines = slices.Clone(s.Machines)
-	for i := range s.Machines {
-		m := &s.Machines[i]
-		m.Outdated = nil
-		m.ReplacementReasons = nil
-		m.Irreversible = false
-		m.Due = slices.DeleteFunc(slices.Clone(m.Due), model.RestartPurpose.ComesAfterChanges)
-		if m.Renewal != "" {
-			m.Outdated = []string{m.Renewal}
-		}
-		if m.Change == nil || m.Change.Purpose != model.ForRenewal {
-			m.Change = nil
-			continue
-		}
-		renewal := *m.Change
-		renewal.Desired = m.Renewal != "" || renewal.Step == model.StepSwitch
-		m.Change = &renewal
-	}
-	return s
 }

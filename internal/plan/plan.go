@@ -108,6 +108,7 @@ func rules() []Rule { //nolint:funlen // a table
 		neverRepeatRevertedChange,
 		requireQuorumForReboot,
 		rollBackOnlySingleServer,
+		neverRollBackOwnCluster,
 		prepareChangeBeforeRestart,
 		waitForMaintenanceWindow,
 		waitForRolloutSlot,
@@ -159,15 +160,19 @@ func Decide(s model.Observation) model.Decision { return DecideWith(ordered, s) 
 // DecideWith is Decide for a chosen list of rules. A test can leave a rule out
 // and see what goes wrong.
 //
-// Two steps around the rules keep a change that waits out of repairs: withoutPendingChange may replace the
-// observation, and deferringChange may rewrite the action. The file of a rule shows neither, so add no third.
+// Two steps around the rules keep a change that waits apart from renewals and repairs: withRenewal may ask the rules again
+// without the change, and deferringChange may rewrite the action. The file of a rule shows neither, so add no third.
 func DecideWith(rules []Rule, s model.Observation) model.Decision {
-	onlyRenews := renewsFirst(&s)
-	if onlyRenews {
-		s = withoutPendingChange(s)
-	}
 	v := newView(&s)
-	v.onlyRenews = onlyRenews
+	d := v.decide(rules)
+	if v.firstToExpire() == nil && s.WorkerRestarts.Renewals.Left == 0 {
+		return d
+	}
+	return v.withExpiry(v.withRenewal(rules, d))
+}
+
+// decide returns the answer of the first rule that has one.
+func (v *view) decide(rules []Rule) model.Decision {
 	for _, r := range rules {
 		if !v.allowed.asks(r.priority) {
 			continue

@@ -39,7 +39,7 @@ var rebootWorkersAfterServers = Rule{
 
 // renewalWaits returns why renew_worker_certificates has begun no worker.
 func (v *view) renewalWaits() (model.Decision, bool) {
-	if held := v.rolloutHeld(); v.isResting() && len(held) > 0 {
+	if held := v.rolloutHeld(); (v.isResting() || v.ControlPlane.InvalidWindows) && len(held) > 0 {
 		return wait(held...)
 	}
 	if v.ControlPlane.ClosedWindow != nil {
@@ -50,7 +50,12 @@ func (v *view) renewalWaits() (model.Decision, bool) {
 	if blocked := v.WorkerRestarts.Renewals.Blocked; blocked.Machine != "" {
 		return wait(v.workerWait(blocked))
 	}
-	return pass() // the servers are not healthy, which their conditions show
+	for _, m := range v.staying {
+		if w, unhealthy := v.unhealthyWait(m); unhealthy {
+			return wait(w)
+		}
+	}
+	return pass()
 }
 
 func (v *view) workerWait(worker model.WorkerWait) model.Wait {

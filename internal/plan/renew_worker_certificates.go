@@ -19,7 +19,7 @@ var renewWorkerCertificates = Rule{
 		if next == "" || v.allowed.suspendsRollout() {
 			return pass()
 		}
-		if v.isResting() || !v.isSteady() {
+		if v.isResting() || v.ControlPlane.InvalidWindows || !v.isSteady() {
 			return pass()
 		}
 		return do(model.PrepareWorker{Machine: next, Purpose: model.ForRenewal})

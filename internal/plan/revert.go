@@ -136,7 +136,9 @@ func (v *view) isReplacedNext(m *model.Machine) bool {
 func (v *view) reverted() *model.Machine {
 	for _, m := range v.staying {
 		revertedDesired := m.Change != nil && m.Change.Step == model.StepEnded && m.Change.Desired
-		if revertedDesired && traitsOf(m).MayBeReverted && v.ControlPlane.InPlace != model.InPlaceNever {
+		renewsAfterRevert := m.Change != nil && m.Change.AfterRevert
+		hasReverted := renewsAfterRevert || (revertedDesired && traitsOf(m).MayBeReverted)
+		if hasReverted && v.ControlPlane.InPlace != model.InPlaceNever {
 			return m
 		}
 	}
@@ -144,10 +146,14 @@ func (v *view) reverted() *model.Machine {
 }
 
 func (v *view) revertedWait(m *model.Machine) model.Wait {
+	cause := hostSays(m)
+	if m.Change.AfterRevert && m.Change.Step != model.StepEnded {
+		cause = "" // the message is about the renewal
+	}
 	return model.Wait{
 		Cause: model.CauseFailed, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
 		Machine:       m.Name,
-		Message:       fmt.Sprintf("the host of Machine %s has reverted the change, and no server gets this change%s", m.Name, hostSays(m)),
+		Message:       fmt.Sprintf("the host of Machine %s has reverted the change, and no server gets this change%s", m.Name, cause),
 		Blockers:      []model.Blocker{v.controlPlaneBlocker("correct the spec, or set the spec back")},
 		NeedsOperator: true,
 	}

@@ -47,6 +47,8 @@ type view struct {
 	allowed allowance
 	// onlyRenews is true if the Observation is the result of withoutPendingChange.
 	onlyRenews bool
+	// renewalCopies is the Machine that the replacement of an expiring server copies, empty for the usual example.
+	renewalCopies string
 }
 
 // newView refers to Machines by pointer: there are millions of decisions in an

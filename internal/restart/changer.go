@@ -85,6 +85,10 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 		r.BootID = bootID(s.Machine)
 	}
 	before, _ := RecordOf(s.Machine)
+	if r.Purpose() == model.ForRenewal && s.IsServer() {
+		r.Generation = s.ControlPlane.Generation
+		r.Reverted = before.revertedChange()
+	}
 	repeats := before.State == model.ChangeBlocked && before.Digest == r.Digest
 	if repeats && from.Version != to.Version {
 		r.Retries = before.Retries + 1

@@ -55,6 +55,8 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 		delete(m.Annotations, controlplanev1.ChangeAnnotation)
 		if outcome == model.Reverted {
 			r.at(model.StepEnded, model.ChangeReverted, r.Message).store(m)
+		} else if r.Reverted != nil {
+			r.Reverted.store(m)
 		}
 	})
 	if err != nil || r.Step != model.StepSwitch {

@@ -49,6 +49,19 @@ type ChangeRecord struct {
 	// Restart is what the restart does beside the change. OnlyRestart is true if the release and the configuration stay.
 	Restart     desired.Restart `json:"restart,omitzero"`
 	OnlyRestart bool            `json:"onlyRestart,omitzero"`
+	// Generation is that of the control plane when the renewal of a server was prepared.
+	Generation int64 `json:"generation,omitzero"`
+	// Reverted is the reverted change whose record a renewal has replaced, nil for none. Without it, the change would be
+	// tried again after the renewal.
+	Reverted *ChangeRecord `json:"reverted,omitzero"`
+}
+
+// revertedChange returns the change of the spec that the host has reverted, nil for none.
+func (r ChangeRecord) revertedChange() *ChangeRecord {
+	if r.Step == model.StepEnded && r.Purpose() == model.ForChange {
+		return &r
+	}
+	return r.Reverted
 }
 
 // RecordOf returns the change of a Machine. The second result is false without a valid record.

@@ -15,7 +15,7 @@ const Version = 4
 // Revision identifies the planner that made the decisions. Increase it for a release
 // whose planner decides otherwise on the same observation. A replay must repeat only
 // the decisions of its own revision. Records without a revision are older.
-const Revision = 7
+const Revision = 8
 
 // DecisionRecord is one decision about a control plane, with the observation before it
 // and the result.

@@ -50,9 +50,12 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 		isDesired = r.Restart == restart.Request(s, purpose) && (s.Operation.Phase() == record.Started || r.Version == restore.HostVersion(s))
 	case purpose == model.ForRotation && !isDesired, purpose == model.ForRenewal && !r.LeadsTo(from, s.ControlPlane):
 		purpose = model.ForChange
+	case purpose == model.ForRenewal && r.Generation == s.ControlPlane.Generation:
+		isDesired = seen.Renewal != "" || r.Step == model.StepSwitch
 	}
+	afterRevert := r.Reverted != nil && needed && r.Reverted.LeadsTo(to, s.ControlPlane)
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
-		Desired: isDesired, Purpose: purpose, RestoresOnFailure: r.RestoresOnFailure, SkipsRemediation: restart.SkipsRemediation(m),
+		Desired: isDesired, Purpose: purpose, AfterRevert: afterRevert, RestoresOnFailure: r.RestoresOnFailure, SkipsRemediation: restart.SkipsRemediation(m),
 	}
 }

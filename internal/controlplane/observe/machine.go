@@ -79,13 +79,14 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 	if desired.IsRebootDue(s.ControlPlane, m, o.Now()) && !out.Deleting {
 		out.Due = append(out.Due, model.ForReboot)
 	}
-	out.Change = change(s, m, &out)
-	out.Irreversible = isIrreversible(s, out.RunningVersion())
 	for _, d := range compared.Differences {
 		if d.Part == model.PartCertificates {
 			out.Renewal = d.Text
+			out.CertificatesExpireAt = desired.RenewalDeadline(s.ControlPlane, m, s.Configs[m.Name])
 		}
 	}
+	out.Change = change(s, m, &out)
+	out.Irreversible = isIrreversible(s, out.RunningVersion())
 	nodeFacts(s, w, &out)
 	return out
 }

@@ -12,6 +12,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -121,6 +122,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
 	observed.Cluster.EndpointOutage = w.outage
 	observed.Cluster.Refusal = w.refusal
+	observed.Cluster.ManagesItself = desired.RestoresOnFailure(s.ControlPlane) && o.restores().ManagesItself(ctx, s)
 	observed.Cluster.VirtualIP = virtualIP(ctx, s, w, &observed)
 	findForgotten(&observed, w)
 	explainHosts(s, w, &observed)

@@ -5,6 +5,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -31,6 +32,13 @@ func (o *Observer) rotation(ctx context.Context, s *scope.Scope) *model.Rotation
 func (o *Observer) workerRestarts(ctx context.Context, s *scope.Scope, observed *model.Observation) (err error) {
 	if observed.ControlPlane.Initialized && !observed.IsDeleted() {
 		observed.WorkerRestarts, err = o.workers().Changer.ObserveWorkers(ctx, s)
+	}
+	if observed.WorkerRestarts.Renewals.Left == 0 {
+		return err
+	}
+	machines, err := s.CachedMachines(ctx, o.Client)
+	if first := desired.WorkerCertificates(machines); first != nil {
+		observed.WorkersExpireAt = first.ExpireAt.UTC()
 	}
 	return err
 }

@@ -13,6 +13,7 @@ func (o *Observer) schedule(s *scope.Scope, observed *model.Observation) {
 	// A window that can't be read holds rollouts, as other errors of the spec do.
 	if next, err := window.ClosedUntil(cp.Spec.Rollout.Windows, observed.Now); err != nil {
 		out.Problems = append(out.Problems, err.Error())
+		out.InvalidWindows = true
 	} else if !next.IsZero() {
 		out.ClosedWindow = &model.ClosedWindow{OpensAt: next.UTC(), Opening: window.Describe(next)}
 	}

@@ -22,6 +22,8 @@ type due struct {
 	field string
 	// inPlace is true if a restart removes the reason.
 	inPlace bool
+	// expiry is zero unless certificates are the reason.
+	expiry time.Time
 }
 
 // dues returns all such times of a Machine, in the past and in the future.
@@ -34,7 +36,7 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 	}{{cp.Spec.Rollout.After.Time, "rollout.after", "spec."}, {restartedAt(cp), "annotation " + controlplanev1.RestartedAtAnnotation, ""}} {
 		if !restart.after.IsZero() && created.Before(restart.after) {
 			reason := fmt.Sprintf("created before %s (%s)", restart.after.UTC().Format(time.RFC3339), restart.by)
-			out = append(out, due{restart.after, reason, model.PartRestart, restart.prefix + restart.by, false})
+			out = append(out, due{restart.after, reason, model.PartRestart, restart.prefix + restart.by, false, time.Time{}})
 		}
 	}
 	if d, ok := certificatesDue(cp, m, config); ok {
@@ -42,10 +44,6 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 	}
 	return out
 }
-
-// lastRenewalDays is how long before the expiry certificates are renewed in place at the latest. A server with expired
-// certificates runs no task.
-const lastRenewalDays = 7
 
 // issueDelay is how long after the creation of a Machine, or the recorded time of a renewal, the host may date the new
 // certificates. Both times come before the start of RKE2, and the host has its own clock.
@@ -70,14 +68,14 @@ func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 			return due{}, false
 		}
 	}
-	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: model.PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
+	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: model.PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp), expiry: expiry}
 	issuedSince := func(at time.Time) bool { return !controlplanev1.CreatedAt(m).Before(at) || answered(at) }
 	mayBeDatedLater := !byUser && issuedSince(d.at.Add(-issueDelay))
 	if issuedSince(d.at) || mayBeDatedLater {
 		// The certificates were issued within this period, and so would be the next ones.
 		// Without this exception, servers would be replaced or restarted endlessly.
 		d.at = expiry
-		last := expiry.AddDate(0, 0, -lastRenewalDays)
+		last := expiry.AddDate(0, 0, -model.LastRenewalDays)
 		isNewServerInLastDays := !renewed && !controlplanev1.CreatedAt(m).Before(last)
 		if d.inPlace && !byUser && !isNewServerInLastDays {
 			d.at = last
@@ -101,6 +99,12 @@ func renewsInPlace(cp *controlplanev1.RKE2ControlPlane) bool {
 func IsRenewalDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, now time.Time) bool {
 	d, ok := certificatesDue(cp, m, config)
 	return ok && d.inPlace && !d.at.After(now)
+}
+
+// RenewalDeadline returns the expiry from which the renewal of a server is counted, zero for none.
+func RenewalDeadline(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) time.Time {
+	d, _ := certificatesDue(cp, m, config)
+	return d.expiry
 }
 
 // CertificatesRenewedAt returns when Drover last renewed the certificates of a server. The second result is false for never.

@@ -8,6 +8,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // RebootRequest returns spec.rollout.rebootAfter as a text, empty if the field is not set.
@@ -72,7 +73,7 @@ func IsWorkerRenewalDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machin
 		return false
 	}
 	renewedAt, _ := CertificatesRenewedAt(m)
-	for _, days := range []int{int(*cp.Spec.Rollout.Before.CertificatesExpiryDays), lastRenewalDays} {
+	for _, days := range []int{int(*cp.Spec.Rollout.Before.CertificatesExpiryDays), model.LastRenewalDays} {
 		if at := expiry.AddDate(0, 0, -days); !at.After(now) && renewedAt.Before(at.Add(-issueDelay)) {
 			return true
 		}

@@ -74,7 +74,7 @@ func (r *Replay) NextAsRecorded(s model.Observation, d model.Decision, mayDone, 
 	}
 	r.looks++
 	r.seen = next
-	r.last = d
+	r.last = asModelled(&s, d)
 	r.done = r.done[:0]
 	if mayDone && d.Action != nil {
 		r.done = append(r.done, true)
@@ -83,6 +83,16 @@ func (r *Replay) NextAsRecorded(s model.Observation, d model.Decision, mayDone, 
 		r.done = append(r.done, false)
 	}
 	return nil
+}
+
+// asModelled takes a renewal for a change if the renewal is all that makes the server outdated, as the ObservedState does.
+func asModelled(s *model.Observation, d model.Decision) model.Decision {
+	if a, prepares := d.Action.(model.PrepareChange); prepares && a.Purpose == model.ForRenewal {
+		if m, _ := s.MachineByName(a.Machine); len(m.Outdated) <= 1 {
+			d.Action = model.PrepareChange{Machine: a.Machine}
+		}
+	}
+	return d
 }
 
 // Outcome sets the outcome of the last action, if the outcome was not known at

@@ -34,13 +34,13 @@ const (
 	Ended
 )
 
-// isRequested reports whether the Record is a reboot or a restore, which do not depend on the spec of the server.
+// isRequested reports whether the Record is a reboot, a renewal or a restore, which do not depend on the spec of the server.
 // The model asks no model.Traits, so that a mistake in that table shows.
 func (s *Server) isRequested() bool { return s.Purpose != model.ForChange }
 
-// recorded returns the Purpose of a Server. RestartDue shows a rotation, and the model takes a renewal for a change.
+// recorded returns the Purpose of a Server. RestartDue shows a rotation.
 func recorded(p model.RestartPurpose) model.RestartPurpose {
-	if p == model.ForRotation || p == model.ForRenewal {
+	if p == model.ForRotation {
 		return model.ForChange
 	}
 	return p
@@ -70,6 +70,7 @@ const (
 func (s *Server) forgetRecord() {
 	s.Purpose = model.ForChange
 	s.RestoresOnFailure = false
+	s.AfterRevert = false
 	s.Undesired = false
 	s.Overdue = false
 	s.RemediationAllowed = false
@@ -102,7 +103,9 @@ func (r ChangeState) running() ChangeState {
 func (s *Server) skipsRemediation() bool { return s.Record.restarting() && !s.RemediationAllowed }
 
 // revertedDesiredChange reports whether the host has reverted a change that the spec still asks for.
-func (s *Server) revertedDesiredChange() bool { return s.Record == Ended && !s.Undesired }
+func (s *Server) revertedDesiredChange() bool {
+	return s.AfterRevert || (s.Record == Ended && !s.Undesired)
+}
 
 // mayStop reports whether the server is down for its restart, or can go down at any moment.
 func (s *Server) mayStop() bool { return s.Task >= TaskPending && s.Task <= TaskReverting }
@@ -184,6 +187,7 @@ func (s *Server) normalizeChange() {
 	}
 	if s.Machine != Staying {
 		s.RebootDue = false
+		s.RenewalDue = false
 	}
 }
 

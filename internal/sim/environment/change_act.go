@@ -10,9 +10,13 @@ func (w *World) change(c Choice, on int) outcome {
 	case s.Machine == NoMachine:
 		return outcome{}
 	case c.Verb == PrepareChange && !record.restarting():
+		purpose := s.preparedFor(c.Purpose)
+		afterRevert := purpose == model.ForRenewal && s.keepsRevert()
+		out.breach = s.repetitionBreach(purpose)
 		s.forgetRecord()
 		s.Record = Preparing
-		s.Purpose = c.Purpose
+		s.Purpose = purpose
+		s.AfterRevert = afterRevert
 		s.OtherDefect = w.Defect
 		if s.RestartDue || s.isRequested() {
 			s.OtherDefect = s.Defect
@@ -69,11 +73,14 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		s.Record = Ended
 		s.Overdue = false
 		s.RemediationAllowed = false
+	case s.Purpose == model.ForRenewal:
+		s.endRenewal(how)
 	case s.isRequested():
 		s.RebootDue = s.RebootDue && (s.Purpose != model.ForReboot || !succeeded)
 	case how == model.Applied && s.restartsForRotation():
 		s.RestartDue = repeats
 	case how == model.Applied:
+		s.RenewalDue = false
 		s.NeedsReplacement = false
 		s.MatchedSpec = false
 		s.Superseded = false
@@ -93,6 +100,8 @@ func (w *World) gateBreach(on int) string {
 	switch {
 	case s.Purpose == model.ForReboot:
 		return w.rebootGateBreach(s)
+	case s.Purpose == model.ForRenewal:
+		return w.renewalGateBreach(s)
 	case s.Purpose == model.ForRestore:
 		return w.hostRestoreBreach(s)
 	case s.RestartDue:
@@ -147,7 +156,7 @@ func (w *World) restartBreach(on int) string {
 		return "I14: a server restarts before load balancers have removed it"
 	case s.Purpose == model.ForReboot && s.Record != Evicted:
 		return "I41: a host reboots before the drain"
-	case w.MinorChange && s.Record != Evicted && !s.RestartDue && s.Purpose != model.ForRestore:
+	case w.MinorChange && s.Record != Evicted && !s.RestartDue && !s.isRequested():
 		return "I27: the minor version changes before the drain"
 	case machines > 1 && s.Leader && w.response(s) == Responds:
 		return "I5: the leader restarts without a move of the leadership"

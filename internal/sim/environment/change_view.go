@@ -40,6 +40,7 @@ func (v *View) change(s *Server, m *model.Machine) {
 	if s.RebootDue {
 		m.Due = append(m.Due, model.ForReboot)
 	}
+	s.addRenewal(m)
 	record := s.Record
 	if record == NoRecord {
 		return
@@ -49,6 +50,11 @@ func (v *View) change(s *Server, m *model.Machine) {
 	c.NeedsDrain = v.MinorChange
 	c.RestoresOnFailure = s.RestoresOnFailure
 	switch {
+	case s.Purpose == model.ForRenewal:
+		c.Purpose = model.ForRenewal
+		c.Desired = !s.Undesired
+		c.NeedsDrain = false
+		c.AfterRevert = s.AfterRevert
 	case s.isRequested():
 		c.Purpose = s.Purpose
 		c.Desired = !s.Undesired && (s.Purpose == model.ForRestore || s.RebootDue)
@@ -84,6 +90,11 @@ func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 		}
 	}
 	out.Purpose = recorded(c.Purpose)
+	if c.Purpose == model.ForRenewal && len(m.Outdated) <= 1 {
+		out.Purpose = model.ForChange // the renewal is all that makes the server Outdated
+	}
+	out.RenewalDue = out.Purpose == model.ForRenewal
+	out.AfterRevert = c.AfterRevert
 	out.RestoresOnFailure = c.RestoresOnFailure && !out.isRequested()
 	out.Undesired = !c.Desired
 	out.Overdue = c.Overdue

@@ -172,6 +172,7 @@ func (s *Server) suffer(k Kind) {
 	case SpecMatchesAgain:
 		s.Outdated = false
 		s.Undesired = s.Undesired || !s.isRequested()
+		s.changeSpecDuringRenewal()
 	case DrainResumes:
 		s.Phase = Draining
 	case LeaderLost:

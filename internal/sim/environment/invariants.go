@@ -203,7 +203,7 @@ func (s *Server) stoppedByDrover() bool {
 // and does not scale down from two servers to one.
 // The mode Require replaces no server, not even one that needs a replacement.
 func (w *World) AwaitsOperator() bool {
-	if w.awaitsReplacement() || w.awaitsQuorumForReboot() {
+	if w.awaitsReplacement() || w.awaitsQuorumForReboot() || w.awaitsEndOfRollback() {
 		return true
 	}
 	if !w.Inaccessible || w.Replicas > 1 || w.WholeDeleted {
@@ -232,7 +232,7 @@ func (w *World) AtGoal() bool {
 		if !s.Exists() {
 			continue
 		}
-		isUpToDate := s.Machine == Staying && !s.awaitsRollout() && s.hasBothHooks()
+		isUpToDate := s.Machine == Staying && !s.awaitsRollout() && !s.RenewalDue && s.hasBothHooks()
 		if !isUpToDate || !w.fullyHealthy(s) {
 			return false
 		}
@@ -249,8 +249,8 @@ func (w *World) AtGoal() bool {
 	return w.External || w.Leader() >= 0
 }
 
-// DecisionBreach checks the invariants that concern a decision alone: I6 and
-// I10.
+// DecisionBreach checks the invariants that concern a decision alone: I6, I10
+// and I43.
 func DecisionBreach(d *model.Decision, v *View) string {
 	for _, w := range d.Waits {
 		if w.Rule == "" || w.Message == "" || len(w.Blockers) == 0 {
@@ -267,7 +267,7 @@ func DecisionBreach(d *model.Decision, v *View) string {
 	if membersUnknown && needsQuorum && needsMembers(d.Action) {
 		return "I6: etcd's members are unknown, but Drover would " + d.Action.Describe()
 	}
-	return ""
+	return v.renewalBreach(d)
 }
 
 // needsMembers reports whether an action depends on etcd's member list.

@@ -101,6 +101,7 @@ func (w *World) revertSpec() {
 	w.Defect = NoDefect
 	for i := range w.Servers {
 		s := &w.Servers[i]
+		s.changeSpecDuringRenewal()
 		keepsSpec := s.RestartDue || s.isRequested()
 		if s.Record != NoRecord && !keepsSpec {
 			s.Undesired = true

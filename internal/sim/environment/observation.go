@@ -171,7 +171,7 @@ func (v *View) cluster() model.Cluster {
 	return model.Cluster{
 		Name: "cluster", InfrastructureReady: true, Endpoint: "192.0.2.1:6443", TemplateName: "MachineTemplate/cp", Deleting: v.WholeDeleted, Paused: v.Paused,
 		Template: model.Known(true, Now), Certificates: model.Known(true, Now), Registration: model.Known(!v.Firewall, Now), BootstrapData: model.Known(true, Now),
-		RegistrationAddress: "192.0.2.1:9345",
+		RegistrationAddress: "192.0.2.1:9345", ManagesItself: v.ManagesItself,
 	}
 }
 

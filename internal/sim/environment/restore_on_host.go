@@ -1,6 +1,10 @@
 package environment
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // The restore of a cluster without a bucket. It deletes no server, and is a restart with the Purpose ForRestore.
 
@@ -45,7 +49,16 @@ func (w *World) resetBreach(s Server) string {
 	if (s.Purpose == model.ForRestore || s.RestoresOnFailure) && !w.isSingle() {
 		return "I42: a host may restore a snapshot beside another server"
 	}
+	if s.RestoresOnFailure && w.MinorChange && w.ManagesItself {
+		return "I42: a host may roll back the management cluster"
+	}
 	return ""
+}
+
+// awaitsEndOfRollback reports whether an upgrade waits until the user removes restoreOnFailure.
+func (w *World) awaitsEndOfRollback() bool {
+	mayRollBack := func(s Server) bool { return s.RestoresOnFailure && !s.RenewalDue }
+	return w.ManagesItself && w.MinorChange && slices.ContainsFunc(w.Servers[:], mayRollBack)
 }
 
 // endOnHost ends the restore, which has to report what the host has done.

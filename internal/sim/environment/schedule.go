@@ -92,6 +92,12 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 		return w.rotationWindowBreach(verb)
 	}
 	v := Look(w)
+	if verb == AnnounceRestart && w.Servers[on].Purpose == model.ForRenewal {
+		verb = RestartServer // a renewal needs only the window
+	}
+	if verb == RestartServer && w.Servers[on].Purpose == model.ForRenewal && !w.Schedule.WindowClosed {
+		return ""
+	}
 	_, staying := w.machines()
 	pending := v.Worker.needsReboot() || v.hasServer(func(s VisibleServer) bool { return s.awaitsRollout() && !s.Paused })
 	rests := w.Schedule.WindowClosed || w.Held
@@ -186,6 +192,9 @@ func (v *View) IgnoresSchedule() bool {
 	}
 	if !v.Schedule.lacking() && !lacksProof {
 		return false
+	}
+	if v.hasServer(func(s VisibleServer) bool { return s.RenewalDue }) {
+		return false // the change comes along only if it does not wait
 	}
 	if slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Paused }) {
 		return false // the rollout goes on beside a paused Machine

@@ -101,6 +101,10 @@ type Server struct {
 	RestoresOnFailure bool
 	// RebootDue: a user has requested a reboot, and the host has not booted since.
 	RebootDue bool
+	// RenewalDue: the certificates expire soon. Outdated is only about the spec. A change in place renews them too.
+	RenewalDue bool
+	// AfterRevert: the Record is a renewal, and the host has reverted the change to the current spec before.
+	AfterRevert bool
 	// RestartDue: the server has to restart in this round of a rotation. A Record of such a
 	// server is that restart, unless the Record is Undesired.
 	RestartDue bool

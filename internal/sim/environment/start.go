@@ -36,6 +36,10 @@ type Start struct {
 	// RestoreOnFailure and Worker are as in a World. Reboot means that all hosts have to reboot.
 	RestoreOnFailure, Reboot bool
 	Worker                   DueWorker
+	// Renewal means that the certificates of all servers are due, which needs a mode of changes in place.
+	Renewal bool
+	// ManagesItself is as in a World.
+	ManagesItself bool
 	// NeedReplacement is how many of the outdated servers need a replacement.
 	NeedReplacement int
 	// Rotation is the rotation that a user requests: at once if all servers are up-to-date, and
@@ -52,6 +56,7 @@ func (o Start) Worlds() []World {
 	w.MinorChange = o.MinorChange
 	w.RestoreOnFailure = o.RestoreOnFailure
 	w.Worker = o.Worker
+	w.ManagesItself = o.ManagesItself
 	w.Schedule.Limited = o.Limited || (o.Gated && !o.WithoutLimit)
 	w.Schedule.Gates.Enabled = o.Gated
 	w.Schedule.RotationFollows = o.RotationFollows
@@ -65,7 +70,7 @@ func (o Start) Worlds() []World {
 	}
 	s := Server{
 		Machine: Staying, Host: Up, Node: Ready, Member: Voter,
-		PreDrainHook: true, PreTerminateHook: true, Provisioned: true, NodeRef: true, Joined: true, RebootDue: o.Reboot,
+		PreDrainHook: true, PreTerminateHook: true, Provisioned: true, NodeRef: true, Joined: true, RebootDue: o.Reboot, RenewalDue: o.Renewal,
 	}
 	w.Initialized = true
 	for i := range o.Servers {

@@ -113,6 +113,7 @@ func (w *World) outdateAll() {
 				w.Servers[i].Undesired = true
 			}
 			w.Servers[i].MatchedSpec = false
+			w.Servers[i].changeSpecDuringRenewal()
 		}
 	}
 }

@@ -53,6 +53,8 @@ func (s *Server) copyDerived(from *Server) {
 	s.Purpose = from.Purpose
 	s.RestoresOnFailure = from.RestoresOnFailure
 	s.RebootDue = from.RebootDue
+	s.RenewalDue = from.RenewalDue
+	s.AfterRevert = from.AfterRevert
 	s.RestartDue = from.RestartDue
 	s.Called = from.Called
 }
@@ -123,9 +125,9 @@ type View struct {
 	Survivors Survivors
 	// Firewall, Placeholder and VersionLowered are as in a World.
 	Firewall, Placeholder, VersionLowered bool
-	// InPlace, MinorChange and Held are as in a World.
-	InPlace           Mode
-	MinorChange, Held bool
+	// InPlace, MinorChange, Held and ManagesItself are as in a World.
+	InPlace                          Mode
+	MinorChange, Held, ManagesItself bool
 	// Worker, Schedule and PreviousNode are as in a World.
 	Worker       DueWorker
 	Schedule     Schedule
@@ -144,7 +146,7 @@ func Look(w *World) View {
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
 		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Schedule: w.Schedule, PreviousNode: w.PreviousNode,
-		Worker: w.Worker,
+		Worker: w.Worker, ManagesItself: w.ManagesItself,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true

@@ -50,6 +50,8 @@ type World struct {
 	MinorChange bool
 	// RestoreOnFailure is true if the user allows a single server to roll back such a change.
 	RestoreOnFailure bool
+	// ManagesItself is true if a rollback would replace the data of the management cluster.
+	ManagesItself bool
 	// Worker is the state of a worker that has to reboot, or to renew its certificates.
 	Worker DueWorker
 	// Held is true while a user holds rollouts.

@@ -65,6 +65,7 @@ var rulesLeftOut = []mutation{
 	{name: plan.RefuseImpossibleRestoreOnHost, run: restoringOnHost(3), breach: "I3"},
 	{name: plan.RestoreOnHost, run: restoringOnHost(1), breach: "I42"},
 	{name: plan.RollBackOnlySingleServer, run: rollingBack(environment.ScaleUp, environment.ScaleUp), breach: "I42"},
+	{name: plan.NeverRollBackOwnCluster, run: rollingBackItself(), breach: "I42"},
 	{name: plan.RenewWorkerCertificates, run: renewingWorker(), breach: "I3"},
 	{name: plan.RebootWorkersAfterServers, run: rebooting(1), breach: "I3"},
 	{name: plan.VerifyDataBeforeRestore, run: restoring(1), breach: "I19"},

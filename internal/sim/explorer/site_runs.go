@@ -30,6 +30,20 @@ func RebootFaults(servers int) []Options {
 	return out
 }
 
+// RenewalFaults returns an exploration for any one fault in place while the certificates of all servers are due.
+func RenewalFaults(servers int) []Options {
+	var out []Options
+	for _, o := range InPlaceFaults(servers, 1) {
+		// The model renews no certificates by a replacement, which these faults can ask for.
+		replaces := o.Budget[environment.ModeChange]+o.Budget[environment.ScaleUp]+o.Budget[environment.ScaleDown] > 0
+		if !replaces && o.Budget[environment.RestoreRequest] == 0 {
+			o.Renewal = true
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
 // RollbackFaults returns an exploration for a bad minor upgrade that a single server may roll back, and any other fault.
 func RollbackFaults() []Options {
 	var out []Options

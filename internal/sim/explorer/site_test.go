@@ -41,9 +41,37 @@ func TestRebootsAndRestoresOnHost(t *testing.T) {
 	}
 }
 
+func renewing(o Options) Options {
+	o.Renewal = true
+	return o
+}
+
+func rollingBackItself() Options {
+	o := rollingBack()
+	o.ManagesItself = true
+	return o
+}
+
+func TestNoWaitOfAChangeHidesARenewal(t *testing.T) {
+	badChange := func(servers int) Options {
+		return withoutHealthCheck(inPlace(servers, environment.Prefer, environment.BadChange))
+	}
+	needsHost := inPlace(3, environment.Require)
+	needsHost.NeedReplacement = 1
+	worker := badChange(1)
+	worker.Worker = environment.WorkerAwaitsRenewal
+	mustHoldInPlace(t, worker)
+	for _, o := range []Options{
+		badChange(1), badChange(3), withoutHealthCheck(rollingBack(environment.BadChange)), rollingBackItself(), needsHost,
+		inPlace(3, environment.Prefer, environment.TaskFailure), withSchedule(badChange(1)), withSchedule(inPlace(3, environment.Prefer)),
+	} {
+		mustHoldInPlace(t, renewing(o))
+	}
+}
+
 func TestSingleServerAndAnyFault(t *testing.T) {
 	need.Time(t)
-	for _, all := range [][]Options{RebootFaults(1), RollbackFaults(), HostRestoreFaults(1)} {
+	for _, all := range [][]Options{RebootFaults(1), RollbackFaults(), HostRestoreFaults(1), RenewalFaults(1)} {
 		for _, o := range all {
 			mustHoldInPlace(t, o)
 		}
