@@ -72,6 +72,8 @@ type Change struct {
 	AfterRevert bool `json:"afterRevert,omitzero"`
 	// RestoresOnFailure is true if the host goes back to its snapshot after a failure that it can't revert.
 	RestoresOnFailure bool `json:"restoresOnFailure,omitzero"`
+	// Reversible is true if RestoresOnFailure has no effect, because the host can revert the change.
+	Reversible bool `json:"reversible,omitzero"`
 	// NeedsDrain is true if the minor version changes, or the Purpose always drains.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
 	// Retries is how often the host has already failed to prepare this change of the release.

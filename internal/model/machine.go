@@ -74,7 +74,7 @@ type Machine struct {
 	// Due lists the restarts that have a request of their own, in the order of the purposes. They do not make the Machine
 	// outdated, so no rule replaces a server for them. A change and a renewal are in Outdated instead.
 	Due []RestartPurpose `json:"due,omitzero"`
-	// MayHaveBooted is true if a reboot is due for a Machine that is newer than the request. Only its host knows.
+	// MayHaveBooted is true if a reboot is due for a Machine that is newer than the request, and its host has not answered yet.
 	MayHaveBooted bool `json:"mayHaveBooted,omitzero"`
 	// Superseded is true for an outdated Machine that was created for a change which
 	// the spec no longer asks for, while servers from before that change exist.

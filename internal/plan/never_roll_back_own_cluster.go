@@ -24,8 +24,7 @@ var neverRollBackOwnCluster = Rule{
 			return pass()
 		}
 		for _, m := range v.toChange() {
-			// A host reverts any other change without its snapshot.
-			if mayRollBack(m) && (m.Irreversible || m.Change.NeedsDrain) {
+			if mayRollBack(m) && !m.Change.Reversible && !v.isBlocked(m) {
 				return wait(forOperator(model.Wait{
 					Machine: m.Name,
 					Message: fmt.Sprintf("Machine %s does not restart: the cluster is its own management cluster, "+

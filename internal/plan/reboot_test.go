@@ -90,6 +90,10 @@ func TestRebootIsARollout(t *testing.T) {
 		{name: "a health check", given: rebooting(3, checkFails), rule: "wait_for_health_checks"},
 		{name: "an unhealthy server", given: rebooting(3, rebooted(3), crashing(3, "kube-apiserver")), blames: "cp-3"},
 		{name: "two members", given: rebooting(2, noRecord(1, 2), windowClosed), rule: plan.RequireQuorumForReboot, blames: "cp"},
+		{
+			name: "two new members are asked", action: model.PrepareChange{Machine: "cp-2", Purpose: model.ForReboot},
+			given: rebooting(2, rebooted(1), noRecord(2), machine(2, func(m *model.Machine) { m.MayHaveBooted = true })),
+		},
 		{name: "two servers without etcd", given: rebooting(2, withDatastore(model.External)), action: model.AnnounceRestart{Machine: "cp-1"}},
 		{name: "a change comes first", given: rebooting(3, noRecord(1, 2, 3), mode(model.InPlacePrefer), outdated(3)), action: model.PrepareChange{Machine: "cp-3"}},
 		{name: "a change cancels a prepared reboot", given: rebooting(3, noRecord(1, 3), outdated(3)), action: ends("cp-2", model.Dropped)},

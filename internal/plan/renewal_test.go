@@ -86,8 +86,7 @@ func needHosts(s *model.Observation) {
 
 func rollsBackItself(s *model.Observation) {
 	s.Cluster.ManagesItself = true
-	c := s.Machines[0].Change
-	c.RestoresOnFailure, c.NeedsDrain = true, true
+	s.Machines[0].Change.RestoresOnFailure = true
 }
 
 // renewAll carries out the decisions until no certificates are due. Only steps of a renewal may come.
@@ -252,11 +251,10 @@ func TestAReplacementForARenewalCopiesTheExpiringServer(t *testing.T) {
 }
 
 func TestAClusterThatManagesItselfDoesNotRollBack(t *testing.T) {
-	patch := record(1, func(c *model.Change) { c.NeedsDrain = false })
+	patch := record(1, func(c *model.Change) { c.Reversible = true })
 	run(t, []tcase{
 		{name: "a minor version", given: inPlace(1, rollsBackItself), rule: plan.NeverRollBackOwnCluster, blames: "cp"},
 		{name: "before the download and the window", given: inPlace(1, at(1, model.StepPrepare, model.ChangeRunning), rollsBackItself, windowClosed), rule: plan.NeverRollBackOwnCluster},
-		{name: "a new minor version of etcd", given: inPlace(1, rollsBackItself, patch, minorPending), rule: plan.NeverRollBackOwnCluster},
 		{name: "a patch release", given: inPlace(1, rollsBackItself, patch), action: model.AnnounceRestart{Machine: "cp-1"}},
 		{name: "the setting is removed", given: inPlace(1, rollsBackItself, undesired(1)), action: ends("cp-1", model.Dropped)},
 	})

@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // RequireQuorumForReboot is the name of the rule that names why no server can reboot.
 const RequireQuorumForReboot = "require_quorum_for_reboot"
@@ -16,7 +20,8 @@ var requireQuorumForReboot = Rule{
 	Options:        []Option{{text: "use 1 or 3 replicas with access to etcd, or remove spec.rollout.rebootAfter"}},
 	decide: func(v *view) (model.Decision, bool) {
 		problem := v.problemOfAll()
-		if problem == "" || len(v.dueAfterChanges()) == 0 {
+		mustReboot := func(m *model.Machine) bool { return !m.MayHaveBooted }
+		if problem == "" || !slices.ContainsFunc(v.dueAfterChanges(), mustReboot) {
 			return pass()
 		}
 		return wait(forOperator(model.Wait{

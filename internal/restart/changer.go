@@ -85,7 +85,7 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 		r.BootID = bootID(s.Machine)
 	}
 	before, _ := RecordOf(s.Machine)
-	if r.Purpose() == model.ForRenewal && s.IsServer() {
+	if r.Purpose() == model.ForRenewal {
 		r.Generation = s.ControlPlane.Generation
 		r.Reverted = before.revertedChange()
 	}
@@ -120,6 +120,7 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *ChangeRecord,
 		return err
 	}
 	r.Empty = change.From == change.To && len(change.Settings)+len(change.Files) == 0 && r.Restart == (desired.Restart{})
+	r.Reversible = r.RestoresOnFailure && (change.Reversible || r.Empty)
 	if r.Empty {
 		r.State = model.ChangeSucceeded
 		return nil

@@ -44,12 +44,14 @@ type ChangeRecord struct {
 	HealthTimeoutSeconds int `json:"healthTimeoutSeconds"`
 	// RestoresOnFailure is true if the host was allowed to go back to its snapshot.
 	RestoresOnFailure bool `json:"restoresOnFailure,omitzero"`
+	// Reversible is true if the host can revert the change without a snapshot. It is only set with RestoresOnFailure.
+	Reversible bool `json:"reversible,omitzero"`
 	// BootID is what the Machine showed when a reboot was prepared.
 	BootID string `json:"bootID,omitzero"`
 	// Restart is what the restart does beside the change. OnlyRestart is true if the release and the configuration stay.
 	Restart     desired.Restart `json:"restart,omitzero"`
 	OnlyRestart bool            `json:"onlyRestart,omitzero"`
-	// Generation is that of the control plane when the renewal of a server was prepared.
+	// Generation is that of the control plane when a renewal was prepared.
 	Generation int64 `json:"generation,omitzero"`
 	// Reverted is the reverted change whose record a renewal has replaced, nil for none. Without it, the change would be
 	// tried again after the renewal.

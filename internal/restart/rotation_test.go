@@ -296,3 +296,40 @@ func TestRenewalThatBecomesDueDuringAChangeComesAfterwards(t *testing.T) {
 	w.g.Expect(w.differences()).To(ConsistOf(HaveField("Part", model.PartCertificates)))
 	w.g.Expect(w.staged()).To(And(HaveKey("certificates"), HaveKey("alone")))
 }
+
+func TestRenewalKeepsARevertedChange(t *testing.T) {
+	for _, outcome := range []model.Outcome{model.Applied, model.Dropped} {
+		w := newWorld(t)
+		w.expireIn(20)
+		w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Version = patch })
+		w.staged()
+		w.switchTo("Reverted")
+		w.g.Expect(w.end(model.Reverted)).To(Succeed())
+		reverted := w.record()
+
+		from, _ := w.states()
+		to := from
+		to.Restart.Certificates = true
+		for range 2 { // a blocked renewal is prepared again
+			w.g.Expect(w.changer.Prepare(t.Context(), w.subject(), from, to)).To(Succeed())
+		}
+		if outcome == model.Applied {
+			w.g.Expect(w.changer.Announce(t.Context(), w.subject())).To(Succeed())
+			w.g.Expect(w.changer.Switch(t.Context(), w.subject(), to)).To(Succeed())
+		}
+		w.g.Expect(w.end(outcome)).To(Succeed())
+		w.g.Expect(w.record()).To(And(HaveField("ID", reverted.ID), HaveField("Step", model.StepEnded), HaveField("Digest", reverted.Digest)))
+		w.g.Expect(w.machine().Spec.Version).To(Equal(clustertest.Version))
+	}
+}
+
+func TestRecordShowsWhetherARollbackCanHappen(t *testing.T) {
+	for version, reversible := range map[string]bool{patch: true, minor: false} {
+		w := newWorld(t)
+		w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) {
+			spec.Replicas, spec.Version, spec.Rollout.InPlace.RestoreOnFailure = ptr.To[int32](1), version, true
+		})
+		w.g.Expect(w.prepare()).To(Succeed())
+		w.g.Expect(w.record()).To(And(HaveField("RestoresOnFailure", true), HaveField("Reversible", reversible)))
+	}
+}

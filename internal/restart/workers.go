@@ -49,7 +49,7 @@ func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.Wor
 	all := workersOf(machines)
 	var reboots, renewals []*clusterv1.Machine
 	for _, m := range all {
-		if !desired.IsLeftOut(m) && desired.IsRebootDue(s.ControlPlane, m, c.now()) {
+		if !desired.IsLeftOut(m) && desired.IsRebootDue(s.ControlPlane, m, c.now()) && !mayHaveBooted(s.ControlPlane, m) {
 			reboots = append(reboots, m)
 		}
 		if !desired.IsLeftOut(m) && desired.IsWorkerRenewalDue(s.ControlPlane, m, c.now()) {
@@ -112,17 +112,23 @@ func (c *Changer) PrepareWorker(ctx context.Context, s *scope.Scope, name string
 }
 
 // DriveWorkers drains and restarts the workers that PrepareWorker has begun, as the rules of package plan/worker decide.
+// It also asks the hosts of new workers whether they have booted.
 func (c *Changer) DriveWorkers(ctx context.Context, s *scope.Scope) error {
 	if s.Paused() {
 		return nil
 	}
 	machines, err := s.CachedMachines(ctx, c.Client)
 	errs := []error{err}
-	for _, m := range workersOf(machines) {
+	all, isBusy := workersOf(machines), false
+	for _, m := range all {
 		if w := c.rolloutWorker(s, m); hasRolloutRecord(m) || (LostRecord(m) && w.rival() == "") {
 			_, err := Drive(ctx, w)
 			errs = append(errs, err)
+			isBusy = isBusy || hasRolloutRecord(w.subject.Machine)
 		}
+	}
+	if !isBusy {
+		errs = append(errs, c.askNewWorker(ctx, s, all))
 	}
 	return errors.Join(errs...)
 }

@@ -34,6 +34,8 @@ type rolloutWorker struct {
 	readErr error
 	// pausedDeployment is why the MachineDeployment allows no restart, empty if it does.
 	pausedDeployment string
+	// delaysRenewal is set by Read.
+	delaysRenewal bool
 }
 
 func (c *Changer) rolloutWorker(s *scope.Scope, m *clusterv1.Machine) *rolloutWorker {
@@ -62,7 +64,9 @@ func (w *rolloutWorker) Read(ctx context.Context) error {
 	}
 	*w = *w.rolloutWorker(w.scope, m)
 	w.look(ctx)
-	return nil
+	var err error
+	w.delaysRenewal, err = w.isStuckBeforeRenewal(ctx)
+	return err
 }
 
 // look reads the MachineDeployment and the Node.
@@ -105,6 +109,12 @@ func (w *rolloutWorker) Facts() worker.Facts {
 		Step: r.Step, State: r.State, Message: r.Message, NeedsDrain: r.NeedsDrain,
 		For: lasted, Overdue: lasted > r.OverdueAfter(), Desired: w.purpose() != model.ForReboot || r.IsRequestedReboot(cp, m),
 	}
+	if w.isOnlyAsked(r) {
+		f.Update.ClosedWindow = ""
+	}
+	if w.delaysRenewal || w.hasAnswered(r) {
+		f.Attempt.Desired = false
+	}
 	f.Update.HasSpec = !w.isDue()
 	f.Update.Superseded = w.isWithdrawn()
 	return f
@@ -143,13 +153,16 @@ func (w *rolloutWorker) frozen() string {
 	}
 }
 
-// rival names the update or the rotation that the host belongs to. Both come first.
+// rival names the update or the rotation that the host belongs to. Both come first, but an update may wait for
+// months, so a renewal passes one that has not begun, is blocked or was reverted.
 func (w *rolloutWorker) rival() string {
 	m := w.subject.Machine
 	r, recorded := RecordOf(m)
 	_, requested := m.Annotations[clusterv1.UpdateInProgressAnnotation]
+	updates := requested || (recorded && !r.BelongsToRollout())
+	isAtRest := !recorded || r.BelongsToRollout() || r.State == model.ChangeBlocked || r.Step == model.StepEnded
 	switch {
-	case requested, recorded && !r.BelongsToRollout():
+	case updates && (!w.restart.Certificates || !isAtRest):
 		return "the Machine has a change in place"
 	case Claimant(m) != "":
 		return "RKE2Rotation " + Claimant(m) + " restarts the worker"
@@ -220,7 +233,7 @@ func (w *rolloutWorker) Do(ctx context.Context, d worker.Decision) error {
 	case worker.Accept:
 		return w.End(ctx, s, model.Applied)
 	case worker.Drop, worker.ForgetHost, worker.GiveUp:
-		return w.End(ctx, s, model.Dropped)
+		return w.drop(ctx, r)
 	default:
 		return fmt.Errorf("the restart of a worker for a rollout has no step %s", d.Step)
 	}

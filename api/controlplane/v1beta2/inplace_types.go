@@ -34,7 +34,8 @@ type InPlaceSpec struct {
 	// restoreOnFailure confirms that the host of a single server may roll back a change that it can't revert, such as a
 	// new minor version. If RKE2 is not healthy within healthTimeoutSeconds, the host restores its previous files and
 	// the snapshot from just before the restart. All writes since that snapshot are lost. The field has no effect with
-	// several servers or with an external datastore.
+	// several servers or with an external datastore. In a cluster that manages itself, such a change waits until the
+	// field is removed.
 	// +optional
 	RestoreOnFailure bool `json:"restoreOnFailure,omitempty"`
 

@@ -39,7 +39,8 @@ type RolloutSpec struct {
 
 	// rebootAfter is a time, for example "2026-03-09T09:00:00Z". Once the time has passed, Drover reboots each host that
 	// has booted before that time: one after the other, servers first and then workers, each after a drain. No Machine
-	// is replaced for a reboot, whatever inPlace.mode is. Machines that were created after the time do not reboot.
+	// is replaced for a reboot, whatever inPlace.mode is. A Machine that was created after the time reboots only if its
+	// host has booted before, as a host that is installed again over SSH has.
 	// +optional
 	RebootAfter metav1.Time `json:"rebootAfter,omitempty,omitzero"`
 

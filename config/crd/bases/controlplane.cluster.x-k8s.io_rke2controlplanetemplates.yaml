@@ -1231,7 +1231,8 @@ spec:
                                   restoreOnFailure confirms that the host of a single server may roll back a change that it can't revert, such as a
                                   new minor version. If RKE2 is not healthy within healthTimeoutSeconds, the host restores its previous files and
                                   the snapshot from just before the restart. All writes since that snapshot are lost. The field has no effect with
-                                  several servers or with an external datastore.
+                                  several servers or with an external datastore. In a cluster that manages itself, such a change waits until the
+                                  field is removed.
                                 type: boolean
                               workersFollowWindows:
                                 description: workersFollowWindows lets workers that
@@ -1273,7 +1274,8 @@ spec:
                             description: |-
                               rebootAfter is a time, for example "2026-03-09T09:00:00Z". Once the time has passed, Drover reboots each host that
                               has booted before that time: one after the other, servers first and then workers, each after a drain. No Machine
-                              is replaced for a reboot, whatever inPlace.mode is. Machines that were created after the time do not reboot.
+                              is replaced for a reboot, whatever inPlace.mode is. A Machine that was created after the time reboots only if its
+                              host has booted before, as a host that is installed again over SSH has.
                             format: date-time
                             type: string
                           revertWindowSeconds:
@@ -3949,7 +3951,8 @@ spec:
                                   restoreOnFailure confirms that the host of a single server may roll back a change that it can't revert, such as a
                                   new minor version. If RKE2 is not healthy within healthTimeoutSeconds, the host restores its previous files and
                                   the snapshot from just before the restart. All writes since that snapshot are lost. The field has no effect with
-                                  several servers or with an external datastore.
+                                  several servers or with an external datastore. In a cluster that manages itself, such a change waits until the
+                                  field is removed.
                                 type: boolean
                               workersFollowWindows:
                                 description: workersFollowWindows lets workers that
@@ -3991,7 +3994,8 @@ spec:
                             description: |-
                               rebootAfter is a time, for example "2026-03-09T09:00:00Z". Once the time has passed, Drover reboots each host that
                               has booted before that time: one after the other, servers first and then workers, each after a drain. No Machine
-                              is replaced for a reboot, whatever inPlace.mode is. Machines that were created after the time do not reboot.
+                              is replaced for a reboot, whatever inPlace.mode is. A Machine that was created after the time reboots only if its
+                              host has booted before, as a host that is installed again over SSH has.
                             format: date-time
                             type: string
                           revertWindowSeconds:

@@ -56,6 +56,7 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 	afterRevert := r.Reverted != nil && needed && r.Reverted.LeadsTo(to, s.ControlPlane)
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
-		Desired: isDesired, Purpose: purpose, AfterRevert: afterRevert, RestoresOnFailure: r.RestoresOnFailure, SkipsRemediation: restart.SkipsRemediation(m),
+		Desired: isDesired, Purpose: purpose, AfterRevert: afterRevert, RestoresOnFailure: r.RestoresOnFailure, Reversible: r.Reversible,
+		SkipsRemediation: restart.SkipsRemediation(m),
 	}
 }

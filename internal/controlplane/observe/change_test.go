@@ -10,11 +10,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/test/support/clustertest"
@@ -140,4 +142,52 @@ func TestChartsAreReadBetweenTwoServers(t *testing.T) {
 	g.Expect(observed(t, o, s).PendingChart).To(BeNil())
 	w.Connected = false
 	g.Expect(observed(t, o, s).PendingChart).To(HaveField("Name", ""), "silence is no proof")
+}
+
+func TestRenewalAfterARevert(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	s := changing(t, w, model.StepEnded, model.ChangeReverted)
+	m, expiry := s.Machines["m0"], time.Now().AddDate(0, 0, 20).UTC().Truncate(time.Second)
+	s.ControlPlane.Spec.Rollout.Before.CertificatesExpiryDays, s.ControlPlane.Generation = ptr.To[int32](30), 2
+	m.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation] = expiry.Format(time.RFC3339)
+	m.Annotations[controlplanev1.CreatedAtAnnotation] = expiry.AddDate(-1, 0, 0).Format(time.RFC3339)
+	reverted, _ := restart.RecordOf(m)
+	from, _ := desired.ServerStates(s.ControlPlane, m, s.Configs["m0"])
+	text, err := json.Marshal(restart.ChangeRecord{
+		ID: "b", Step: model.StepPrepare, State: model.ChangeRunning, Digest: from.Digest(), HealthTimeoutSeconds: 600,
+		Restart: desired.Restart{Certificates: true}, OnlyRestart: true, Generation: 2, Reverted: &reverted,
+	})
+	g.Expect(err).NotTo(HaveOccurred())
+	m.Annotations[controlplanev1.ChangeAnnotation] = string(text)
+	o := observer(w, &network{})
+	o.Now = time.Now
+	seen := observed(t, o, s).Machines[0]
+	g.Expect(seen.CertificatesExpireAt).To(BeTemporally("==", expiry))
+	g.Expect(seen.Change).To(And(HaveField("Purpose", model.ForRenewal), HaveField("Desired", true), HaveField("AfterRevert", true)))
+
+	s.ControlPlane.Spec.Version, s.ControlPlane.Generation = "v1.36.3+rke2r3", 3
+	g.Expect(observed(t, o, s).Machines[0].Change).To(And(HaveField("Desired", false), HaveField("AfterRevert", false)))
+}
+
+func TestRollbackOfTheManagementClusterIsSeen(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	s, o := w.Scope(), observer(w, &network{})
+	s.ControlPlane.Spec.Replicas, s.ControlPlane.Spec.Rollout.InPlace.RestoreOnFailure = ptr.To[int32](1), true
+	g.Expect(observed(t, o, s).Cluster.ManagesItself).To(BeFalse())
+	ca, err := secrets.LookupCA(t.Context(), w.Management, s.ClusterKey(), secrets.ServerCA)
+	g.Expect(err).NotTo(HaveOccurred())
+	o.ManagementCA = ca.Cert
+	g.Expect(observed(t, o, s).Cluster.ManagesItself).To(BeTrue())
+}
+
+func TestHostOfANewServerIsAsked(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	s, o := w.Scope(), observer(w, &network{})
+	s.ControlPlane.Spec.Rollout.RebootAfter = metav1.NewTime(o.Now().Add(-time.Hour))
+	s.Machines["m0"].Annotations[controlplanev1.CreatedAtAnnotation] = o.Now().Format(time.RFC3339)
+	metav1.SetMetaDataAnnotation(&s.ControlPlane.ObjectMeta, controlplanev1.RebootAssumedUntilAnnotation, "none")
+	g.Expect(observed(t, o, s).Machines[0]).To(And(HaveField("Due", ConsistOf(model.ForReboot)), HaveField("MayHaveBooted", true), HaveField("Outdated", BeEmpty())))
 }

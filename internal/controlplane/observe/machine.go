@@ -86,9 +86,15 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 		}
 	}
 	out.Change = change(s, m, &out)
+	out.MayHaveBooted = out.IsDue(model.ForReboot) && desired.IsNewerThanReboot(s.ControlPlane, m) && !hasAnswered(out.Change)
 	out.Irreversible = isIrreversible(s, out.RunningVersion())
 	nodeFacts(s, w, &out)
 	return out
+}
+
+// hasAnswered reports whether the preparation of a reboot has ended.
+func hasAnswered(c *model.Change) bool {
+	return c != nil && c.Purpose == model.ForReboot && (c.Step != model.StepPrepare || c.State != model.ChangeRunning)
 }
 
 func setNode(out *model.Machine, m *clusterv1.Machine, node *corev1.Node) {

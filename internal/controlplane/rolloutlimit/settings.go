@@ -96,7 +96,7 @@ func runningSettings(s *scope.Scope, machines []model.Machine) wave.Settings {
 	var last [2]desired.State
 	for _, observed := range machines {
 		m := s.Machines[observed.Name]
-		if observed.IsDueAfterChanges() {
+		if observed.IsDueAfterChanges() && !observed.MayHaveBooted {
 			out[wave.Restart] = previous
 		}
 		if observed.UpToDate() || m == nil {

@@ -66,6 +66,8 @@ type Upkeep struct {
 	lockOutTries schedule
 	// workerReads schedules the reads of workers' certificates.
 	workerReads workerReads
+	// withoutReboot knows the control planes that were seen without spec.rollout.rebootAfter.
+	withoutReboot schedule
 }
 
 // Problem is a step that failed.
@@ -97,6 +99,7 @@ type step struct {
 func steps() []step {
 	return []step{
 		{does: "restore the records of the control plane", run: (*Upkeep).records},
+		{does: "record which hosts count as rebooted", run: (*Upkeep).assumedReboots},
 		{does: "create the CAs and join tokens", run: (*Upkeep).identity},
 		{does: "read the CAs of etcd from the servers", run: (*Upkeep).provideEtcdAccess},
 		{does: "update the kubeconfig", run: (*Upkeep).kubeconfig},

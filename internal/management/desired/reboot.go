@@ -24,10 +24,42 @@ func RebootRequest(cp *controlplanev1.RKE2ControlPlane) string {
 func RebootAt(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) time.Time {
 	at := cp.Spec.Rollout.RebootAfter.Time
 	done, _ := time.Parse(time.RFC3339, m.Annotations[controlplanev1.RebootedAfterAnnotation])
-	if at.IsZero() || !controlplanev1.CreatedAt(m).Before(at) || !done.Before(at) {
+	if at.IsZero() || !done.Before(at) {
+		return time.Time{}
+	}
+	// A host without a Node can't be asked yet.
+	if IsNewerThanReboot(cp, m) && (isAssumedRebooted(cp, m) || !m.Status.NodeRef.IsDefined()) {
 		return time.Time{}
 	}
 	return at
+}
+
+// IsNewerThanReboot reports whether a Machine was created since spec.rollout.rebootAfter. Its host has probably booted
+// since, but a provider may also install a running host.
+func IsNewerThanReboot(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) bool {
+	at := cp.Spec.Rollout.RebootAfter.Time
+	return !at.IsZero() && !controlplanev1.CreatedAt(m).Before(at)
+}
+
+// isAssumedRebooted reports whether an earlier release has regarded a newer Machine as done. Until that is on record, each one counts.
+func isAssumedRebooted(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) bool {
+	text, recorded := cp.Annotations[controlplanev1.RebootAssumedUntilAnnotation]
+	until, err := time.Parse(time.RFC3339, text)
+	return !recorded || (err == nil && !controlplanev1.CreatedAt(m).After(until))
+}
+
+// RebootAssumedUntil returns the value of RebootAssumedUntilAnnotation for the Machines that an earlier release has seen.
+func RebootAssumedUntil(cp *controlplanev1.RKE2ControlPlane, machines []clusterv1.Machine) string {
+	var newest time.Time
+	for i := range machines {
+		if created := controlplanev1.CreatedAt(&machines[i]); IsNewerThanReboot(cp, &machines[i]) && created.After(newest) {
+			newest = created
+		}
+	}
+	if newest.IsZero() {
+		return "none"
+	}
+	return newest.UTC().Format(time.RFC3339)
 }
 
 // IsRebootDue reports whether the host of a Machine has to reboot now.

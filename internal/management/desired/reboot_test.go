@@ -38,6 +38,25 @@ func TestRebootIsDue(t *testing.T) {
 	}
 }
 
+func TestANewMachineProvesNoBoot(t *testing.T) {
+	g, cp, at := NewWithT(t), &controlplanev1.RKE2ControlPlane{}, time.Date(2026, 3, 9, 9, 0, 0, 0, time.UTC)
+	cp.Spec.Rollout.RebootAfter = metav1.NewTime(at)
+	createdAfter := func(d time.Duration) *clusterv1.Machine {
+		m := &clusterv1.Machine{}
+		m.CreationTimestamp, m.Status.NodeRef.Name = metav1.NewTime(at.Add(d)), "node"
+		return m
+	}
+	older, seen, later, now := createdAfter(-time.Hour), createdAfter(time.Hour), createdAfter(2*time.Hour), at.AddDate(0, 0, 1)
+	cp.Annotations = map[string]string{controlplanev1.RebootAssumedUntilAnnotation: RebootAssumedUntil(cp, []clusterv1.Machine{*older, *seen})}
+	g.Expect(IsRebootDue(cp, older, now)).To(BeTrue())
+	g.Expect(IsRebootDue(cp, seen, now)).To(BeFalse(), "an earlier release has regarded the host as done")
+	g.Expect(IsRebootDue(cp, later, now)).To(BeTrue())
+	later.Status.NodeRef.Name = ""
+	g.Expect(IsRebootDue(cp, later, now)).To(BeFalse(), "the host runs no task yet")
+	cp.Spec.Rollout.RebootAfter = metav1.NewTime(now)
+	g.Expect(IsRebootDue(cp, seen, now)).To(BeTrue(), "a new request")
+}
+
 func TestRenewalOfAWorkerIsDue(t *testing.T) {
 	g, expiry := NewWithT(t), time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 	before := func(days int) time.Time { return expiry.AddDate(0, 0, -days) }

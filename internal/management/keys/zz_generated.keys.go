@@ -34,6 +34,8 @@ var documented = []key{
 	{name: "rke2.controlplane.cluster.x-k8s.io/pass-stop", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/pass-wave", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/previous-configuration", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/reboot-assumed-until", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/reboot-due", isLabel: false, isRecord: true, on: []Kind{"Machine of a worker"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/rebooted-after", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/registration", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/remediate-single-server", isLabel: false, isRecord: false, on: []Kind{"control plane"}},

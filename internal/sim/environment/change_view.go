@@ -49,6 +49,7 @@ func (v *View) change(s *Server, m *model.Machine) {
 	c.Desired = !s.Undesired && !s.NeedsReplacement
 	c.NeedsDrain = v.MinorChange
 	c.RestoresOnFailure = s.RestoresOnFailure
+	c.Reversible = s.RestoresOnFailure && !v.MinorChange
 	switch {
 	case s.Purpose == model.ForRenewal:
 		c.Purpose = model.ForRenewal
