@@ -48,17 +48,6 @@ var prepareChangeBeforeRestart = Rule{
 	},
 }
 
-// isBlocked reports whether a change is prepared again after a while. No change of the spec ends a reverted
-// restart for a rotation.
-func (v *view) isBlocked(m *model.Machine) bool {
-	c := m.Change
-	if c == nil {
-		return false
-	}
-	isRepeated := c.Step == model.StepEnded && !traitsOf(m).MayBeReverted
-	return c.State == model.ChangeBlocked || isRepeated
-}
-
 func (v *view) notPrepared(m *model.Machine) model.Wait {
 	if v.isBlocked(m) {
 		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),

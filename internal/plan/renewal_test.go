@@ -131,7 +131,8 @@ func renewAll(t *testing.T, s model.Observation) {
 
 func endRenewal(m *model.Machine, how model.Outcome) {
 	wasReverted := m.Change.AfterRevert
-	if m.Change = nil; wasReverted {
+	m.Change = nil
+	if wasReverted {
 		m.Change = &model.Change{Step: model.StepEnded, State: model.ChangeReverted, Desired: true}
 	}
 	if how == model.Applied {

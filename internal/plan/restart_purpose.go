@@ -60,3 +60,23 @@ func (v *view) hasRolloutWork() bool {
 
 // workerHasBegun reports whether the rollout has come to the workers, and one of them has begun.
 func (v *view) workerHasBegun() bool { return v.WorkerRestarts.IsBusy() && v.rolloutIsAtWorkers() }
+
+// mayRollBack reports whether a host has prepared a rollback, and has not begun its restart.
+func mayRollBack(m *model.Machine) bool {
+	c := m.Change
+	if c == nil || !c.RestoresOnFailure {
+		return false
+	}
+	return c.Step != model.StepSwitch && c.Step != model.StepEnded
+}
+
+// isBlocked reports whether a change is prepared again after a while. No change of the spec ends a reverted
+// restart for a rotation.
+func (v *view) isBlocked(m *model.Machine) bool {
+	c := m.Change
+	if c == nil {
+		return false
+	}
+	isRepeated := c.Step == model.StepEnded && !traitsOf(m).MayBeReverted
+	return c.State == model.ChangeBlocked || isRepeated
+}

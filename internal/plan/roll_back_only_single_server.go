@@ -38,12 +38,3 @@ var rollBackOnlySingleServer = Rule{
 		return pass()
 	},
 }
-
-// mayRollBack reports whether a host has prepared a rollback, and has not begun its restart.
-func mayRollBack(m *model.Machine) bool {
-	c := m.Change
-	if c == nil || !c.RestoresOnFailure {
-		return false
-	}
-	return c.Step != model.StepSwitch && c.Step != model.StepEnded
-}

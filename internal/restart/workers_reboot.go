@@ -31,7 +31,8 @@ func (c *Changer) askNewWorker(ctx context.Context, s *scope.Scope, all []*clust
 		return !w.isDue() || w.paused() != ""
 	})
 	var queue model.WorkerQueue
-	if c.findNext(ctx, s, model.ForReboot, unasked, &queue); queue.Next == "" {
+	c.findNext(ctx, s, model.ForReboot, unasked, &queue)
+	if queue.Next == "" {
 		return nil
 	}
 	if err := c.PrepareWorker(ctx, s, queue.Next, model.ForReboot); !errors.Is(err, ErrWorkerChanged) {

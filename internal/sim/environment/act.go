@@ -47,7 +47,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	}
 	if c.Verb == PrepareChange && r.Observed {
 		w.Servers[on].RebootDue = c.Purpose == model.ForReboot // nor the request for a reboot
-		w.Servers[on].RenewalDue = c.Purpose == model.ForRenewal
+		w.Servers[on].RenewalDue = c.OnlyRenews
 	}
 	out := w.carryOut(c, on, to)
 	if !out.done {

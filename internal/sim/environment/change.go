@@ -36,11 +36,11 @@ const (
 
 // isRequested reports whether the Record is a reboot, a renewal or a restore, which do not depend on the spec of the server.
 // The model asks no model.Traits, so that a mistake in that table shows.
-func (s *Server) isRequested() bool { return s.Purpose != model.ForChange }
+func (s *Server) isRequested() bool { return s.Purpose != model.ForChange || s.OnlyRenews }
 
-// recorded returns the Purpose of a Server. RestartDue shows a rotation.
+// recorded returns the Purpose of a Server. RestartDue shows a rotation, and OnlyRenews a renewal.
 func recorded(p model.RestartPurpose) model.RestartPurpose {
-	if p == model.ForRotation {
+	if p == model.ForRotation || p == model.ForRenewal {
 		return model.ForChange
 	}
 	return p
@@ -70,6 +70,7 @@ const (
 func (s *Server) forgetRecord() {
 	s.Purpose = model.ForChange
 	s.RestoresOnFailure = false
+	s.OnlyRenews = false
 	s.AfterRevert = false
 	s.Undesired = false
 	s.Overdue = false

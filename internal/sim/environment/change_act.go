@@ -10,12 +10,15 @@ func (w *World) change(c Choice, on int) outcome {
 	case s.Machine == NoMachine:
 		return outcome{}
 	case c.Verb == PrepareChange && !record.restarting():
-		purpose := s.preparedFor(c.Purpose)
-		afterRevert := purpose == model.ForRenewal && s.keepsRevert()
-		out.breach = s.repetitionBreach(purpose)
+		onlyRenews := c.OnlyRenews || (c.Purpose == model.ForChange && s.lacksOnlyCertificates())
+		afterRevert := onlyRenews && s.keepsRevert()
+		if !onlyRenews {
+			out.breach = s.repetitionBreach(c.Purpose)
+		}
 		s.forgetRecord()
 		s.Record = Preparing
-		s.Purpose = purpose
+		s.Purpose = c.Purpose
+		s.OnlyRenews = onlyRenews
 		s.AfterRevert = afterRevert
 		s.OtherDefect = w.Defect
 		if s.RestartDue || s.isRequested() {
@@ -73,7 +76,7 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		s.Record = Ended
 		s.Overdue = false
 		s.RemediationAllowed = false
-	case s.Purpose == model.ForRenewal:
+	case s.OnlyRenews:
 		s.endRenewal(how)
 	case s.isRequested():
 		s.RebootDue = s.RebootDue && (s.Purpose != model.ForReboot || !succeeded)
@@ -100,7 +103,7 @@ func (w *World) gateBreach(on int) string {
 	switch {
 	case s.Purpose == model.ForReboot:
 		return w.rebootGateBreach(s)
-	case s.Purpose == model.ForRenewal:
+	case s.OnlyRenews:
 		return w.renewalGateBreach(s)
 	case s.Purpose == model.ForRestore:
 		return w.hostRestoreBreach(s)

@@ -74,7 +74,7 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 
 // cannotRevert reports whether a host keeps its new state after a failure. No host reverts a rotation or a reboot.
 func (w *World) cannotRevert(s Server) bool {
-	goesBack := s.Purpose == model.ForRestore || s.Purpose == model.ForRenewal || s.RestoresOnFailure
+	goesBack := s.Purpose == model.ForRestore || s.OnlyRenews || s.RestoresOnFailure
 	return !goesBack && (s.Purpose == model.ForReboot || w.MinorChange || s.RestartDue)
 }
 

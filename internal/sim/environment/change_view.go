@@ -51,7 +51,7 @@ func (v *View) change(s *Server, m *model.Machine) {
 	c.RestoresOnFailure = s.RestoresOnFailure
 	c.Reversible = s.RestoresOnFailure && !v.MinorChange
 	switch {
-	case s.Purpose == model.ForRenewal:
+	case s.OnlyRenews:
 		c.Purpose = model.ForRenewal
 		c.Desired = !s.Undesired
 		c.NeedsDrain = false
@@ -91,10 +91,9 @@ func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 		}
 	}
 	out.Purpose = recorded(c.Purpose)
-	if c.Purpose == model.ForRenewal && len(m.Outdated) <= 1 {
-		out.Purpose = model.ForChange // the renewal is all that makes the server Outdated
-	}
-	out.RenewalDue = out.Purpose == model.ForRenewal
+	// A renewal that is all that makes the server Outdated counts as its change.
+	out.OnlyRenews = c.Purpose == model.ForRenewal && len(m.Outdated) > 1
+	out.RenewalDue = out.OnlyRenews
 	out.AfterRevert = c.AfterRevert
 	out.RestoresOnFailure = c.RestoresOnFailure && !out.isRequested()
 	out.Undesired = !c.Desired

@@ -73,6 +73,8 @@ type Choice struct {
 	Precondition model.Precondition
 	// Purpose is for PrepareChange and PrepareWorker.
 	Purpose model.RestartPurpose
+	// OnlyRenews is for PrepareChange.
+	OnlyRenews bool
 	// Outcome is for EndChange.
 	Outcome model.Outcome
 	// Step and Round are for AdvanceRotation.
@@ -131,7 +133,7 @@ func InstructionOf(a model.Action) Instruction { //nolint:funlen // a table
 	case model.AllowJoins:
 		return Instruction{Choice: Choice{Verb: AllowJoins}}
 	case model.PrepareChange:
-		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: recorded(a.Purpose)}, machine: a.Machine}
+		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: recorded(a.Purpose), OnlyRenews: a.Purpose == model.ForRenewal}, machine: a.Machine}
 	case model.PrepareWorker:
 		return Instruction{Choice: Choice{Verb: PrepareWorker, Purpose: a.Purpose}}
 	case model.AnnounceRestart:

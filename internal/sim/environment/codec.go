@@ -93,7 +93,7 @@ func (c *Choice) Append(out []byte) []byte {
 	out = append(out, byte(c.Verb), byte(c.Step), c.Round, byte(c.Purpose))
 	out = append(out, fieldsOf(&c.On)...)
 	out = append(out, fieldsOf(&c.To)...)
-	for _, on := range [...]bool{c.First, c.Restored, c.Previous, c.PreTerminateOnly, c.Remediate, c.All} {
+	for _, on := range [...]bool{c.First, c.Restored, c.Previous, c.PreTerminateOnly, c.Remediate, c.All, c.OnlyRenews} {
 		out = strconv.AppendBool(out, on)
 	}
 	out = append(append(out, c.Precondition...), 0)

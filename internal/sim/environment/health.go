@@ -136,7 +136,7 @@ func (w *World) upgradeBreach(c Choice, on int) string {
 	hasExample := v.hasServer(func(s VisibleServer) bool { return s.NodeRef })
 	_, staying := w.machines()
 	createsWithSpec := c.Verb == Create && !c.Previous
-	restartsForRollout := c.Verb == AnnounceRestart && !w.Servers[on].RestartDue && w.Servers[on].Purpose != model.ForRenewal
+	restartsForRollout := c.Verb == AnnounceRestart && !w.Servers[on].RestartDue && !w.Servers[on].OnlyRenews
 	switch {
 	case createsWithSpec && hasExample && !hasUpgrade:
 		return irreversible

@@ -18,14 +18,8 @@ func (s *Server) addRenewal(m *model.Machine) {
 	}
 }
 
-// preparedFor returns the Purpose of the Record. The change of a server that has the spec only renews.
-func (s *Server) preparedFor(asked model.RestartPurpose) model.RestartPurpose {
-	onlyRenews := s.RenewalDue && !s.Outdated && !s.RestartDue
-	if asked == model.ForChange && onlyRenews {
-		return model.ForRenewal
-	}
-	return asked
-}
+// lacksOnlyCertificates reports whether a change of the server would only renew.
+func (s *Server) lacksOnlyCertificates() bool { return s.RenewalDue && !s.Outdated && !s.RestartDue }
 
 // keepsRevert reports whether the Record shows that the host has reverted the change to the current spec.
 func (s *Server) keepsRevert() bool {
@@ -49,7 +43,7 @@ func (s *Server) endRenewal(how model.Outcome) {
 }
 
 func (s *Server) changeSpecDuringRenewal() {
-	if s.Purpose == model.ForRenewal {
+	if s.OnlyRenews {
 		s.Undesired = true
 		s.AfterRevert = false
 	}
@@ -70,14 +64,16 @@ func (w *World) renewalGateBreach(s Server) string {
 	}
 }
 
-// renewalBreach checks I43. It names no rule and no cause of the change, so that it also finds a new wait.
+// renewalBreach checks I43. It names no rule and no cause of the change, so that it also finds a new wait. I3 finds
+// a renewal that is forgotten.
 func (v *View) renewalBreach(d *model.Decision) string {
 	isDue := v.Worker == WorkerAwaitsRenewal || v.hasServer(func(s VisibleServer) bool { return s.RenewalDue })
-	if !isDue || d.Action != nil || !v.allowsRenewal() {
+	waits := d.Action == nil && len(d.Waits) > 0
+	if !isDue || !waits || !v.allowsRenewal() {
 		return ""
 	}
 	// Work ends, and a health check has its timeout.
-	passes := len(d.Waits) > 0 && !d.Waits[0].NeedsOperator && slices.Contains([]model.WaitCause{model.CauseWork, model.CauseHealth}, d.Waits[0].Cause)
+	passes := !d.Waits[0].NeedsOperator && slices.Contains([]model.WaitCause{model.CauseWork, model.CauseHealth}, d.Waits[0].Cause)
 	if passes {
 		return ""
 	}
@@ -94,6 +90,6 @@ func (v *View) allowsRenewal() bool {
 	}
 	return !v.hasServer(func(s VisibleServer) bool {
 		hasFailed := s.Record == PrepareBlocked || s.Record == Ended || s.Overdue
-		return s.Paused || (s.Purpose == model.ForRenewal && hasFailed)
+		return s.Paused || (s.OnlyRenews && hasFailed)
 	})
 }

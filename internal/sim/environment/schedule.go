@@ -92,10 +92,10 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 		return w.rotationWindowBreach(verb)
 	}
 	v := Look(w)
-	if verb == AnnounceRestart && w.Servers[on].Purpose == model.ForRenewal {
+	if verb == AnnounceRestart && w.Servers[on].OnlyRenews {
 		verb = RestartServer // a renewal needs only the window
 	}
-	if verb == RestartServer && w.Servers[on].Purpose == model.ForRenewal && !w.Schedule.WindowClosed {
+	if verb == RestartServer && w.Servers[on].OnlyRenews && !w.Schedule.WindowClosed {
 		return ""
 	}
 	_, staying := w.machines()

@@ -54,6 +54,7 @@ func (s *Server) copyDerived(from *Server) {
 	s.RestoresOnFailure = from.RestoresOnFailure
 	s.RebootDue = from.RebootDue
 	s.RenewalDue = from.RenewalDue
+	s.OnlyRenews = from.OnlyRenews
 	s.AfterRevert = from.AfterRevert
 	s.RestartDue = from.RestartDue
 	s.Called = from.Called
