@@ -79,15 +79,22 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 	if desired.IsRebootDue(s.ControlPlane, m, o.Now()) && !out.Deleting {
 		out.Due = append(out.Due, model.ForReboot)
 	}
-	out.Change = change(s, m, &out)
-	out.Irreversible = isIrreversible(s, out.RunningVersion())
 	for _, d := range compared.Differences {
 		if d.Part == model.PartCertificates {
 			out.Renewal = d.Text
+			out.CertificatesExpireAt = desired.RenewalDeadline(s.ControlPlane, m, s.Configs[m.Name])
 		}
 	}
+	out.Change = change(s, m, &out)
+	out.MayHaveBooted = out.IsDue(model.ForReboot) && desired.IsNewerThanReboot(s.ControlPlane, m) && !hasAnswered(out.Change)
+	out.Irreversible = isIrreversible(s, out.RunningVersion())
 	nodeFacts(s, w, &out)
 	return out
+}
+
+// hasAnswered reports whether the preparation of a reboot has ended.
+func hasAnswered(c *model.Change) bool {
+	return c != nil && c.Purpose == model.ForReboot && (c.Step != model.StepPrepare || c.State != model.ChangeRunning)
 }
 
 func setNode(out *model.Machine, m *clusterv1.Machine, node *corev1.Node) {

@@ -34,11 +34,11 @@ const (
 	Ended
 )
 
-// isRequested reports whether the Record is a reboot or a restore, which do not depend on the spec of the server.
+// isRequested reports whether the Record is a reboot, a renewal or a restore, which do not depend on the spec of the server.
 // The model asks no model.Traits, so that a mistake in that table shows.
-func (s *Server) isRequested() bool { return s.Purpose != model.ForChange }
+func (s *Server) isRequested() bool { return s.Purpose != model.ForChange || s.OnlyRenews }
 
-// recorded returns the Purpose of a Server. RestartDue shows a rotation, and the model takes a renewal for a change.
+// recorded returns the Purpose of a Server. RestartDue shows a rotation, and OnlyRenews a renewal.
 func recorded(p model.RestartPurpose) model.RestartPurpose {
 	if p == model.ForRotation || p == model.ForRenewal {
 		return model.ForChange
@@ -70,6 +70,8 @@ const (
 func (s *Server) forgetRecord() {
 	s.Purpose = model.ForChange
 	s.RestoresOnFailure = false
+	s.OnlyRenews = false
+	s.AfterRevert = false
 	s.Undesired = false
 	s.Overdue = false
 	s.RemediationAllowed = false
@@ -102,7 +104,9 @@ func (r ChangeState) running() ChangeState {
 func (s *Server) skipsRemediation() bool { return s.Record.restarting() && !s.RemediationAllowed }
 
 // revertedDesiredChange reports whether the host has reverted a change that the spec still asks for.
-func (s *Server) revertedDesiredChange() bool { return s.Record == Ended && !s.Undesired }
+func (s *Server) revertedDesiredChange() bool {
+	return s.AfterRevert || (s.Record == Ended && !s.Undesired)
+}
 
 // mayStop reports whether the server is down for its restart, or can go down at any moment.
 func (s *Server) mayStop() bool { return s.Task >= TaskPending && s.Task <= TaskReverting }
@@ -184,6 +188,7 @@ func (s *Server) normalizeChange() {
 	}
 	if s.Machine != Staying {
 		s.RebootDue = false
+		s.RenewalDue = false
 	}
 }
 

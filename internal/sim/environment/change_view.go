@@ -40,6 +40,7 @@ func (v *View) change(s *Server, m *model.Machine) {
 	if s.RebootDue {
 		m.Due = append(m.Due, model.ForReboot)
 	}
+	s.addRenewal(m)
 	record := s.Record
 	if record == NoRecord {
 		return
@@ -48,7 +49,13 @@ func (v *View) change(s *Server, m *model.Machine) {
 	c.Desired = !s.Undesired && !s.NeedsReplacement
 	c.NeedsDrain = v.MinorChange
 	c.RestoresOnFailure = s.RestoresOnFailure
+	c.Reversible = s.RestoresOnFailure && !v.MinorChange
 	switch {
+	case s.OnlyRenews:
+		c.Purpose = model.ForRenewal
+		c.Desired = !s.Undesired
+		c.NeedsDrain = false
+		c.AfterRevert = s.AfterRevert
 	case s.isRequested():
 		c.Purpose = s.Purpose
 		c.Desired = !s.Undesired && (s.Purpose == model.ForRestore || s.RebootDue)
@@ -84,6 +91,10 @@ func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 		}
 	}
 	out.Purpose = recorded(c.Purpose)
+	// A renewal that is all that makes the server Outdated counts as its change.
+	out.OnlyRenews = c.Purpose == model.ForRenewal && len(m.Outdated) > 1
+	out.RenewalDue = out.OnlyRenews
+	out.AfterRevert = c.AfterRevert
 	out.RestoresOnFailure = c.RestoresOnFailure && !out.isRequested()
 	out.Undesired = !c.Desired
 	out.Overdue = c.Overdue
