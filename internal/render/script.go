@@ -8,8 +8,7 @@ import (
 )
 
 const scriptHeader = `#!/bin/sh
-# Turns this machine into an RKE2 node. It can be run again after a failure:
-# ` + FailurePath + ` tells what failed, ` + LogPath + ` has all output.
+# Turns this machine into an RKE2 node. It can be run again after a failure: see /run/cluster-api.
 `
 
 // script returns the POSIX shell script that turns the machine into a node, given the other files of the machine. The

@@ -202,6 +202,7 @@ func firstBoot(name string, role render.Role, manifest func(*machine) string) st
 		return cutsOf(m.Host, AllJournals, counts, func() {
 			m.Boot()
 			m.awaitBoot()
+			m.wantSuccess()
 		})
 	}
 	return story{name, record, func(t *testing.T, cut Cut) {

@@ -30,10 +30,10 @@ const (
 	slowestLink = 50_000
 )
 
-// storeScript has the arguments path, size and SHA-256. The file is on the disk of etcd, which also needs room for the restore.
+// storeScript has the arguments path, size and SHA-256. The file is on the disk of etcd, which also needs room for the restore (space.sh).
 // The standard error stays open, because containerd ends the input when an output ends.
 const storeScript = `{ export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin; umask 077
-need=$(($2 * 4 / 1048576 + 256))
+need=$(($2 * 3 / 1048576 + 320))
 [ "$(df -Pk "${1%/*}" | awk 'NR == 2 { print int($4 / 1024) }')" -ge "$need" ] || { echo "the disk has less than $need MiB of free space"; exit; }
 head -c "$2" >"$1.part" && sync "$1.part" || { rm -f "$1.part"; exit 0; }
 [ "$(sha256sum <"$1.part")" = "$3  -" ] || { rm -f "$1.part"; echo 'the file has arrived damaged'; exit; }

@@ -67,7 +67,7 @@ func reset(snapshot string) error {
 	if exists("/needs-proxy") && os.Getenv("HTTPS_PROXY") == "" {
 		return errors.New("error: failed to pull an image")
 	}
-	if err := errors.Join(checkRoute(), ensureKeys(c, "server"), stageRuntime(c)); err != nil {
+	if err := errors.Join(checkRoute(), os.MkdirAll(etcdDir(c), 0o700), ensureKeys(c, "server"), stageRuntime(c)); err != nil {
 		return err
 	}
 	db, err := readDatabase(snapshot)
