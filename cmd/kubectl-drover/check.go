@@ -54,12 +54,12 @@ type checking struct {
 
 func checkHelp() string {
 	return help(`Find what would stop an upgrade, before you change the version. The command reads with your own
-permissions, and never writes.
+permissions, and never writes: it sends the pods of tasks only as a dry run.
 
 Without CLUSTER, the flags -A, -n or -l choose the clusters. The command then reads 32 clusters at a
 time, and prints only the findings, for each cluster as soon as they are complete.`, termList("Checks", check.Terms()),
-		`The checks removed-flags and budgets assume that the workers get the version after the servers. Pods
-that a drain skips do not count.`, termList("Results", check.ResultTerms()),
+		`The checks removed-flags, budgets and task-pods assume that the workers get the version after the
+servers. Pods that a drain skips do not count.`, termList("Results", check.ResultTerms()),
 		`The worst result decides. With -o json, the key "result" is in the whole report, in each of its
 "clusters", in their "checks", and in their "findings".
 

@@ -58,6 +58,9 @@ type Change struct {
 	State ChangeState `json:"state"`
 	// Message is what the step waits for, or why the step has failed. Message is for messages only.
 	Message string `json:"message,omitzero"`
+	// Refusal is why the pod of the task does not run, empty for no known cause: a full Node, a quota or a policy.
+	// It says nothing about the host. Drover creates the pod again by itself.
+	Refusal string `json:"refusal,omitzero"`
 	// For is how long Drover has seen this step in this state, by Drover's own clock.
 	For time.Duration `json:"forNanoseconds,omitzero"`
 	// Version is the RKE2 release after the change.
@@ -79,6 +82,14 @@ type Change struct {
 	Overdue bool `json:"overdue,omitzero"`
 	// SkipsRemediation is true while Drover keeps MachineHealthChecks away from the Machine.
 	SkipsRemediation bool `json:"skipsRemediation,omitzero"`
+}
+
+// Causes returns the Message, with the Refusal that keeps a host from checking a failed change again.
+func (c Change) Causes() string {
+	if c.Refusal == "" || c.Refusal == c.Message {
+		return c.Message
+	}
+	return c.Message + " (the host can't check again: " + c.Refusal + ")"
 }
 
 const (
@@ -124,7 +135,7 @@ type DrainNode struct {
 }
 
 // RestartServer makes a host restart RKE2. The action begins StepSwitch. No other action and no repetition starts the
-// task.
+// task. Only the task of a restore is sent again until it has reached its host.
 type RestartServer struct {
 	Machine string `json:"machine"`
 	// Purpose repeats what was prepared, for messages only.

@@ -182,6 +182,8 @@ type Machine struct {
 	Components map[string]Fact[bool] `json:"components,omitzero"`
 	// PendingPods are the unhealthy Components that have not failed. PendingPods is for conditions only.
 	PendingPods map[string]PodState `json:"pendingPods,omitzero"`
+	// MirrorRefusal is why the API server refuses the mirror pod of a static pod, empty for none. That component is unknown.
+	MirrorRefusal string `json:"mirrorRefusal,omitzero"`
 }
 
 // PodState is why a static pod does not report its health.

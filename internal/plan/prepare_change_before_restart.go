@@ -35,6 +35,8 @@ var prepareChangeBeforeRestart = Rule{
 			case v.isBlocked(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:
+			case isRefused(m):
+				waits = append([]model.Wait{v.refusedWait(m)}, waits...)
 			case preparesTooLong(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			default:

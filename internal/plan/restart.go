@@ -192,7 +192,19 @@ func hostSays(m *model.Machine) string {
 	if m.Change.Message == "" {
 		return ""
 	}
-	return ": " + m.Change.Message
+	return ": " + m.Change.Causes()
+}
+
+// isRefused reports whether the pod of a task does not run, although the server could run it.
+func isRefused(m *model.Machine) bool { return m.Change.Refusal != "" && kubeletReports(m) }
+
+// refusedWait is the wait for a task that isRefused. The server may work, so the advice is no repair and no deletion.
+func (v *view) refusedWait(m *model.Machine) model.Wait {
+	w := forOperator(v.changeWait(m, fmt.Sprintf("the task for Machine %s does not run: %s", m.Name, m.Change.Refusal),
+		"correct what the message names: Drover creates the pod again by itself ("+model.Manual+"node-tasks.md#a-pod-that-does-not-run)"),
+		model.CauseFailing, model.RemedyCorrectBlocker)
+	w.Recheck = shortly
+	return w
 }
 
 // changeWait is a wait for the current step of a change.

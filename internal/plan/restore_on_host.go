@@ -99,6 +99,9 @@ func (v *view) switchOnHost(m *model.Machine) (model.Decision, bool) {
 
 // hostWait is a wait of the restore for the work of the host.
 func (v *view) hostWait(m *model.Machine, what string, isLate bool) model.Wait {
+	if isRefused(m) {
+		return v.refusedWait(m)
+	}
 	w := v.changeWait(m, fmt.Sprintf("restore %s of %s: %s", v.Restore.Name, v.Restore.Source, what), "wait until the host reports the result")
 	if isLate {
 		w.Blockers[0].Unblock = "the host is late: see journalctl -u drover-task -u rke2-server (" + withoutBucket + ")"

@@ -32,6 +32,9 @@ var waitForOverdueRestart = Rule{
 		if m == nil || !m.Change.Overdue {
 			return pass()
 		}
+		if isRefused(m) && v.mayBeHealthy(m) {
+			return wait(v.refusedWait(m))
+		}
 		if !m.Change.Purpose.Traits().MayBeRemediated {
 			return wait(v.hasNotReturned(m))
 		}

@@ -25,6 +25,9 @@ var waitForRestart = Rule{
 		if m == nil || m.Change.Overdue {
 			return pass()
 		}
+		if isRefused(m) {
+			return wait(v.refusedWait(m))
+		}
 		t := m.Change.Purpose.Traits()
 		if m.Change.Late && !t.MayBeRemediated {
 			return wait(v.hasNotReturned(m))

@@ -44,6 +44,8 @@ var waitForRestartedServer = Rule{
 		switch {
 		case m.Paused:
 			return wait(v.changeWait(m, fmt.Sprintf("Machine %s is paused, and its change can't end", m.Name), unpause))
+		case c.State == model.ChangeCanceled && isRefused(m):
+			return wait(v.refusedWait(m))
 		case c.State == model.ChangeCanceled:
 			return wait(v.changeWait(m, fmt.Sprintf("the restart of Machine %s has not begun, and nothing has changed%s", m.Name, hostSays(m)),
 				fmt.Sprintf("Drover prepares the change again after %s; if the message names a cause, correct the cause or hold the rollout", CanceledRetry)).

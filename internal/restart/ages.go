@@ -29,6 +29,19 @@ func (a *ages) of(state string, now time.Time) time.Duration {
 	return a.seen.See(state, now)
 }
 
+// every reports whether work is due: at the first call, and then once in each interval.
+func (a *ages) every(work string, interval time.Duration, now time.Time) bool {
+	a.mu.Lock()
+	_, isRepeated := a.seen[work]
+	a.mu.Unlock()
+	if isRepeated && a.of(work, now) < interval {
+		return false
+	}
+	a.forget(work)
+	a.of(work, now)
+	return true
+}
+
 func (a *ages) forget(state string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

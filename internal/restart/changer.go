@@ -21,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/optimistic"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render/hostchange"
@@ -52,15 +53,21 @@ type Subject struct {
 	Previous string
 	// sequence is the number of a change that is prepared now, 0 for a worker.
 	sequence int
+	// restore is the restore that the host may carry out, zero for none.
+	restore desired.Restart
 }
 
 // Server returns the Subject for a Machine of a control plane.
 func Server(s *scope.Scope, machine string) *Subject {
-	return &Subject{
+	subject := &Subject{
 		Target:       bootstrapdata.Target{Machine: s.Machines[machine], Config: s.Configs[machine], Cluster: s.Cluster},
 		ControlPlane: s.ControlPlane,
 		sequence:     desired.NextSequence(s.Machines),
 	}
+	if op := s.Operation; op.RestoresOnHost() && op.Phase() == record.Started && len(s.Machines) == 1 {
+		subject.restore = Request(s, model.ForRestore)
+	}
+	return subject
 }
 
 func (s *Subject) node() string {
@@ -182,7 +189,7 @@ func (c *Changer) Drain(ctx context.Context, s *Subject) error {
 }
 
 // Switch begins StepSwitch. to is the state that was prepared. The record comes before the task, so that no host
-// restarts without a record. If the task is not created, Follow closes the ID.
+// restarts without a record. If the task is not created, Follow closes the ID, or sends the task of a restore again.
 func (c *Changer) Switch(ctx context.Context, s *Subject, to desired.State) error {
 	r, _ := RecordOf(s.Machine)
 	if r.Step == model.StepSwitch || r.Digest != to.Digest() {
@@ -203,7 +210,11 @@ func (c *Changer) Switch(ctx context.Context, s *Subject, to desired.State) erro
 	}
 	err = nodetask.Start(ctx, cluster.Client(), s.task(r, nodetask.Switch))
 	if refused := (nodetask.Refused{}); errors.As(err, &refused) {
-		return c.patchMachine(ctx, s, r.at(model.StepSwitch, model.ChangeCanceled, refused.Reason).store)
+		state := model.ChangeCanceled
+		if r.Purpose() == model.ForRestore {
+			state = model.ChangeRunning // a canceled restore has no further attempt
+		}
+		return c.patchMachine(ctx, s, r.at(model.StepSwitch, state, "").with(refusedIn(state, refused.Reason)).store)
 	}
 	return err
 }

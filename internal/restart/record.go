@@ -21,6 +21,8 @@ type ChangeRecord struct {
 	Step    model.ChangeStep  `json:"step"`
 	State   model.ChangeState `json:"state"`
 	Message string            `json:"message,omitzero"`
+	// Refusal is why the pod of the task does not run, empty for no known cause.
+	Refusal string `json:"refusal,omitzero"`
 	// Since is when the step or the state last changed. Since is for messages only.
 	Since metav1.Time `json:"since,omitzero"`
 	// Node is the name of the Node. A move to another management cluster loses the status of the Machine.
@@ -122,6 +124,18 @@ func (r ChangeRecord) at(step model.ChangeStep, state model.ChangeState, message
 	r.Step = step
 	r.State = state
 	r.Message = message
+	r.Refusal = ""
+	return r
+}
+
+func (r ChangeRecord) report() Report { return Report{r.State, r.Message, r.Refusal} }
+
+// with returns the record with the latest report about its step.
+func (r ChangeRecord) with(latest Report) ChangeRecord {
+	r.State, r.Message, r.Refusal = latest.State, latest.Message, latest.Refusal
+	if r.Step == model.StepPrepare && r.Refusal != "" {
+		r.Retries = 0 // the next attempt follows no download
+	}
 	return r
 }
 

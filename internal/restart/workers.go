@@ -151,7 +151,7 @@ func (w *rolloutWorker) progress() model.WorkerWait {
 		out.Cause = model.CauseHold
 	case r.State == model.ChangeFailed:
 		out.Cause = model.CauseFailed
-		out.Message = "the restart has failed: " + strings.TrimSuffix(r.Message, ".")
+		out.Message = "the restart has failed: " + strings.TrimSuffix(f.Attempt.Causes(), ".")
 	case d.Blocker == worker.Host:
 		out.Cause = model.CauseFailing
 	case r.Step == model.StepDrain:

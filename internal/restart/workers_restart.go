@@ -102,7 +102,7 @@ func (w *rolloutWorker) Facts() worker.Facts {
 	lasted := w.Lasted(r)
 	f.Marked = SkipsRemediation(m)
 	f.Attempt = model.Change{
-		Step: r.Step, State: r.State, Message: r.Message, NeedsDrain: r.NeedsDrain,
+		Step: r.Step, State: r.State, Message: r.Message, Refusal: r.Refusal, NeedsDrain: r.NeedsDrain,
 		For: lasted, Overdue: lasted > r.OverdueAfter(), Desired: w.purpose() != model.ForReboot || r.IsRequestedReboot(cp, m),
 	}
 	f.Update.HasSpec = !w.isDue()

@@ -100,6 +100,8 @@ func (v *visit) busy(ctx context.Context) (model.RotatingWorkers, error) {
 	case n.node == nil:
 	case d.Blocker == engine.Pause:
 		workers.Cause, workers.Problem = n.waitOf(d)
+	case attempt.Refusal != "":
+		workers.Cause, workers.Problem = model.CausePrerequisite, n.advise(attempt.Refusal, "Let the pod run")
 	case d.Step == engine.Wait && (late || d.Blocker != engine.Node):
 		workers.Problem = n.problem(d.Message)
 	case late:
@@ -111,7 +113,7 @@ func (v *visit) busy(ctx context.Context) (model.RotatingWorkers, error) {
 // factsOf describes a worker with its attempt.
 func (v *visit) factsOf(n worker, attempt record.WorkerRestart) engine.Facts {
 	f := n.facts()
-	f.Attempt = model.Change{Step: attempt.Step, State: attempt.State, Message: attempt.Message, For: v.lasted()}
+	f.Attempt = model.Change{Step: attempt.Step, State: attempt.State, Message: attempt.Message, Refusal: attempt.Refusal, For: v.lasted()}
 	f.Marked = n.machine != nil && restart.Claimant(n.machine) != ""
 	f.Rotation.Needless = n.node == nil || n.exemption() != "" || n.node.Annotations[controlplanev1.RotatedAnnotation] == v.r.Mark()
 	if f.Unfit != "" && engine.HasFailed(attempt.State) {

@@ -138,7 +138,7 @@ func (t *workerRestart) Do(ctx context.Context, d engine.Decision) error {
 		return t.notePreparation(t.startPrepare(ctx))
 	case engine.Follow:
 		if preparing {
-			return t.notePreparation(restart.Prepared(ctx, t.cluster, t.task(nodetask.Prepare), t.preparation))
+			return t.notePreparation(t.Changer.Prepared(ctx, t.cluster, t.task(nodetask.Prepare), t.report(), t.preparation))
 		}
 		return t.followSwitch(ctx)
 	case engine.Announce:
@@ -166,27 +166,27 @@ func (t *workerRestart) Do(ctx context.Context, d engine.Decision) error {
 	}
 }
 
-func (t *workerRestart) notePreparation(state model.ChangeState, message string, err error) error {
+func (t *workerRestart) notePreparation(latest restart.Report, err error) error {
 	if err != nil {
 		return err
 	}
-	t.attempt = t.at(model.StepPrepare, state, message)
-	if state != model.ChangeRunning {
+	t.attempt = t.with(model.StepPrepare, latest)
+	if latest.State != model.ChangeRunning {
 		return nil
 	}
 	return t.record(t.attempt)
 }
 
 func (t *workerRestart) followSwitch(ctx context.Context) error {
-	state, message, err := t.Changer.Switched(ctx, t.cluster, t.attempt.Task, t.node.Name)
+	latest, err := t.Changer.Switched(ctx, t.cluster, t.task(nodetask.Switch), t.report())
 	if err != nil {
 		return err
 	}
-	t.attempt = t.at(model.StepSwitch, state, message)
-	if state == model.ChangeCanceled {
+	t.attempt = t.with(model.StepSwitch, latest)
+	if latest.State == model.ChangeCanceled {
 		return nil
 	}
-	if err := t.record(t.attempt); err != nil || !engine.HasFailed(state) {
+	if err := t.record(t.attempt); err != nil || !engine.HasFailed(latest.State) {
 		return err
 	}
 	return nodetask.Remove(ctx, t.cluster.Client(), t.node.Name)
@@ -202,7 +202,7 @@ func (t *workerRestart) preparation(ctx context.Context) (task nodetask.Task, er
 	return task, err
 }
 
-func (t *workerRestart) startPrepare(ctx context.Context) (model.ChangeState, string, error) {
+func (t *workerRestart) startPrepare(ctx context.Context) (restart.Report, error) {
 	task, err := t.preparation(ctx)
 	if err == nil {
 		err = t.claim(ctx, t.machine)
@@ -211,9 +211,9 @@ func (t *workerRestart) startPrepare(ctx context.Context) (model.ChangeState, st
 		err = nodetask.Start(ctx, t.cluster.Client(), task)
 	}
 	if errors.As(err, &nodetask.Refused{}) {
-		return model.ChangeBlocked, err.Error(), nil
+		return restart.Report{State: model.ChangeBlocked, Message: err.Error()}, nil
 	}
-	return model.ChangeRunning, "", err
+	return restart.Report{State: model.ChangeRunning}, err
 }
 
 func (t *workerRestart) startSwitch(ctx context.Context) error {
@@ -261,11 +261,20 @@ func (t *workerRestart) task(verb nodetask.Verb) nodetask.Task {
 }
 
 func (t *workerRestart) at(step model.ChangeStep, state model.ChangeState, message string) record.WorkerRestart {
+	return t.with(step, restart.Report{State: state, Message: message})
+}
+
+func (t *workerRestart) with(step model.ChangeStep, latest restart.Report) record.WorkerRestart {
 	next := t.r.Worker
 	next.Step = step
-	next.State = state
-	next.Message = message
+	next.State = latest.State
+	next.Message = latest.Message
+	next.Refusal = latest.Refusal
 	return next
+}
+
+func (t *workerRestart) report() restart.Report {
+	return restart.Report{State: t.attempt.State, Message: t.attempt.Message, Refusal: t.attempt.Refusal}
 }
 
 // record saves the next state of the restart, if the state is another one.

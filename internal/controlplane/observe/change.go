@@ -52,7 +52,7 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 		purpose = model.ForChange
 	}
 	return &model.Change{
-		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
+		Step: r.Step, State: r.State, Message: r.Message, Refusal: r.Refusal, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
 		Desired: isDesired, Purpose: purpose, RestoresOnFailure: r.RestoresOnFailure, SkipsRemediation: restart.SkipsRemediation(m),
 	}
 }

@@ -36,10 +36,11 @@ func hasEvidence(observed *model.Observation) bool {
 	return slices.ContainsFunc(observed.Machines, mayFail) || slices.ContainsFunc(observed.Etcd.Members.Value, isUnmatched)
 }
 
-// isInDoubt reports whether a server is unhealthy, or its member is unreachable, which IsUnhealthy leaves out.
+// isInDoubt reports whether a server is unhealthy, or its member is unreachable, which IsUnhealthy leaves out. The first
+// route to a member is its mirror pod, so an unreachable member proves nothing while the cluster refuses such pods.
 func isInDoubt(observed *model.Observation, m *model.Machine) bool {
 	member, listed := observed.MemberOf(m.Name)
-	return observed.IsUnhealthy(m) || (listed && !member.Healthy())
+	return observed.IsUnhealthy(m) || (listed && !member.Healthy() && m.MirrorRefusal == "")
 }
 
 // durations sets how long states have lasted, measured with Drover's own clock.

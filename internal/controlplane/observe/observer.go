@@ -105,6 +105,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	for _, name := range s.Names() {
 		observed.Machines = append(observed.Machines, o.machine(s, s.Machines[name], w, compared.Servers[name]))
 	}
+	o.findRefusedMirrors(ctx, w, &observed)
 	addKubeProxies(ctx, s, w, &observed)
 	countRemaining(ctx, w, &observed)
 	o.findProtected(ctx, s, w, &observed)

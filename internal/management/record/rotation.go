@@ -57,6 +57,8 @@ type WorkerRestart struct {
 	Step    model.ChangeStep  `json:"step,omitzero"`
 	State   model.ChangeState `json:"state,omitzero"`
 	Message string            `json:"message,omitzero"`
+	// Refusal is why the pod of the task does not run, empty for no known cause.
+	Refusal string `json:"refusal,omitzero"`
 }
 
 // Rotating returns the progress of a rotation that has left the step Pending and has not ended, nil for none. o may be nil.

@@ -90,7 +90,7 @@ var afterSwitch = Rules{
 		Why:  "A failed change needs a repair, and only the host can confirm the repair.",
 		when: func(f *Facts) bool { return f.at(model.StepSwitch, model.ChangeFailed) },
 		decide: func(f *Facts) Decision {
-			return follow(f, Host, "the change has failed, and the host has not reverted the change: "+f.Attempt.Message+". Repair the worker, or delete the Machine")
+			return follow(f, Host, "the change has failed, and the host has not reverted the change: "+f.Attempt.Causes()+". Repair the worker, or delete the Machine")
 		},
 	},
 	{

@@ -153,6 +153,9 @@ func follow(f *Facts, blocker Blocker, message string) Decision {
 // progress follows a running step.
 func progress(activity string) func(*Facts) Decision {
 	return func(f *Facts) Decision {
+		if f.Attempt.Refusal != "" {
+			return follow(f, Host, "the task does not run, and is tried again: "+f.Attempt.Refusal)
+		}
 		if f.Attempt.Message == "" {
 			return follow(f, Progress, activity)
 		}

@@ -23,6 +23,7 @@ const (
 	Charts       Name = "charts"
 	Hosts        Name = "hosts"
 	Budgets      Name = "budgets"
+	TaskPods     Name = "task-pods"
 	WorkerSkew   Name = "worker-skew"
 	EtcdVersion  Name = "etcd-version"
 	EtcdAlarms   Name = "etcd-alarms"
@@ -49,6 +50,8 @@ var checks = []struct {
 		"Also blocked by a removed flag that only the Node of an up-to-date Machine has. Warns about other such flags, kernels and runtimes."},
 	{Budgets, (*upgrade).budgets, "Blocked if a PodDisruptionBudget (PDB) holds a pod that a drain evicts. " +
 		"Only warns if the drain has a time limit, or if the worker may change in place without a drain."},
+	{TaskPods, (*upgrade).taskPods, "Blocked if a Node that is changed in place is full, or if a quota or a policy refuses or breaks the task's pod in a dry run. " +
+		"Unknown if a policy changes the pod in another way (docs/node-tasks.md)."},
 	{WorkerSkew, (*upgrade).workerSkew, "Blocked if a kubelet would be newer than the servers, or more than three minor versions older."},
 	{EtcdVersion, withEtcd((*upgrade).etcdVersion), "Blocked if a member is too old for the new etcd (docs/operate/etcd-upgrade.md)."},
 	{EtcdAlarms, withEtcd((*upgrade).etcdAlarms), "Blocked if a member has an alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)."},

@@ -35,6 +35,8 @@ type Facts struct {
 	APIServers []APIServer
 	// Holds are the pods that Kubernetes does not evict, on Nodes that the upgrade drains or may drain.
 	Holds model.Fact[[]Hold]
+	// TaskPods has one item for each Node that may be changed in place, or one without a Node if none could be tried.
+	TaskPods []TaskPod
 	// Kubelets are the names of the workers' Nodes by the version that the kubelet reports.
 	Kubelets model.Fact[map[string][]string]
 	// Databases are the databases of the etcd members by member ID.
@@ -117,6 +119,20 @@ type Hold struct {
 	Drain        Drain
 	// Limit is the time after which the drain ends without the eviction, zero for none.
 	Limit time.Duration
+}
+
+// TaskPod is the pod through which a host gets a change in place.
+type TaskPod struct {
+	Node  string
+	Trial model.Fact[Trial]
+}
+
+// Trial is the result of the dry run of a TaskPod.
+type Trial struct {
+	// Refusal is why the API server or the kubelet would refuse the pod, empty for none.
+	Refusal string
+	// Fatal are the fields that admission changes so that the pod can't work, and Doubtful those with an unknown effect.
+	Fatal, Doubtful []string
 }
 
 // Database contains the sizes of an etcd member in bytes.

@@ -131,7 +131,9 @@ func (u *upgrade) health() (doubts, unhealthy []Finding) {
 		all := m.Components
 		m.Components = maps.Clone(all)
 		maps.DeleteFunc(m.Components, func(_ string, c model.Fact[bool]) bool { return !c.Known })
-		if len(all) == 0 || len(m.Components) < len(all) {
+		if m.MirrorRefusal != "" {
+			doubts = append(doubts, finding(Blocked, "the rollout would wait, because %s", m.MirrorRefusal).advise("exempt RKE2's static pods from the policy or the quota"))
+		} else if len(all) == 0 || len(m.Components) < len(all) {
 			doubts = append(doubts, finding(Unknown, "the health of the static pods of Machine %s is unknown", m.Name))
 		}
 	}

@@ -94,7 +94,8 @@ type transport struct {
 // RoundTrip implements http.RoundTripper.
 func (t *transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := t.next.RoundTrip(req)
-	forbidden := err == nil && resp.StatusCode == http.StatusForbidden
+	// A dry run asks admission, which refuses with the same status.
+	forbidden := err == nil && resp.StatusCode == http.StatusForbidden && !req.URL.Query().Has("dryRun")
 	if forbidden || refusedUpgrade(err) {
 		t.note(req)
 	}

@@ -143,7 +143,7 @@ func (u *update) Facts() engine.Facts {
 	} else if ok {
 		lasted := u.changer.Lasted(r)
 		f.Attempt = model.Change{
-			Step: r.Step, State: r.State, Message: r.Message, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
+			Step: r.Step, State: r.State, Message: r.Message, Refusal: r.Refusal, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
 			For: lasted, Overdue: lasted > r.OverdueAfter(), Desired: r.LeadsTo(w.spec(), u.d.controlPlane),
 		}
 		f.Unproven = u.around.runs(r.Version)

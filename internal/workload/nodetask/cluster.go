@@ -2,6 +2,7 @@ package nodetask
 
 import (
 	"context"
+	"encoding/base64"
 	"fmt"
 	"regexp"
 	"slices"
@@ -18,8 +19,12 @@ import (
 
 var idPattern = regexp.MustCompile(`^[a-z0-9][-a-z0-9]{0,39}$`)
 
+// startCalls is how many calls the creation of a pod takes at most, with its checks.
+const startCalls = 9
+
 // Start creates the pod of a task, and for most Prepares the pod's Secret. Start replaces a pod that has ended without a
-// result, and otherwise changes nothing that exists. The error is a Refused if a repetition alone does not help.
+// result, and otherwise keeps the pod of the task. A new pod replaces those of the node's other tasks that have ended.
+// The error is a Refused if a repetition alone does not help.
 func Start(ctx context.Context, c client.Client, t Task) error {
 	if !idPattern.MatchString(t.ID) || !slices.Contains([]Verb{Prepare, Switch, Read}, t.Verb) || t.Node == "" {
 		return fmt.Errorf("the task %q with the ID %q for Node %q is invalid", t.Verb, t.ID, t.Node)
@@ -31,8 +36,12 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 			return err
 		}
 	}
-	ctx, cancel := workload.ForCalls(ctx, 5)
+	ctx, cancel := workload.ForCalls(ctx, startCalls)
 	defer cancel()
+	return start(ctx, c, t, data)
+}
+
+func start(ctx context.Context, c client.Client, t Task, data []byte) error {
 	pod := &corev1.Pod{}
 	exists, err := get(ctx, c, t, pod)
 	if err != nil {
@@ -150,11 +159,59 @@ func lacksSecret(ctx context.Context, c client.Client, t Task, pod *corev1.Pod) 
 	return !slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == pod.UID }), err
 }
 
-func createPod(ctx context.Context, c client.Client, t Task, data []byte) (*corev1.Pod, error) {
-	node := &corev1.Node{}
-	if err := c.Get(ctx, client.ObjectKey{Name: t.Node}, node); err != nil {
-		return nil, fmt.Errorf("failed to read Node %s: %w", t.Node, err)
+// archiveOf returns the archive that the pod of a Prepare has, nil if the pod waits for Send.
+func archiveOf(ctx context.Context, c client.Client, t Task, pod *corev1.Pod) ([]byte, error) {
+	if hasSecret(pod) {
+		secret := &corev1.Secret{}
+		_, err := get(ctx, c, t, secret)
+		return secret.Data[archiveKey], err
 	}
+	for _, container := range pod.Spec.Containers {
+		if i := slices.IndexFunc(container.Env, func(v corev1.EnvVar) bool { return v.Name == archiveEnv }); i >= 0 && container.Name == containerName {
+			return base64.StdEncoding.DecodeString(container.Env[i].Value)
+		}
+	}
+	return nil, nil
+}
+
+// createPod creates no pod that the kubelet is known to reject, and none that could cost another pod.
+func createPod(ctx context.Context, c client.Client, t Task, data []byte) (*corev1.Pod, error) {
+	pods, err := podsOn(ctx, c, t.Node)
+	if err != nil {
+		return nil, err
+	}
+	var others []corev1.Pod
+	for _, pod := range pods {
+		if !t.replaces(&pod) {
+			others = append(others, pod)
+		} else if err := remove(ctx, c, &pod); err != nil {
+			return nil, err
+		}
+	}
+	pod, admitted, err := admit(ctx, c, t, data, others)
+	if err != nil {
+		return nil, err
+	}
+	if fields := changedFields(pod, admitted); len(fields) > 0 {
+		pod.Annotations = map[string]string{ChangedFieldsAnnotation: summary(fields)}
+	}
+	return pod, creationError("pod", t, c.Create(ctx, pod))
+}
+
+// replaces reports whether a pod is one of Drover's that only takes room on the Node or in a quota. A transfer runs beside
+// a change, and leaves the results of that change alone.
+func (t Task) replaces(pod *corev1.Pod) bool {
+	if !isTask(pod) {
+		return false
+	}
+	if strings.HasPrefix(pod.Name, "drover-"+string(transfer)+"-") {
+		_, isInUse := transfers.Load(pod.Name)
+		return !isInUse
+	}
+	return t.Verb != transfer && hasEnded(pod)
+}
+
+func podFor(ctx context.Context, c client.Client, t Task, node *corev1.Node, data []byte) (*corev1.Pod, error) {
 	if node.Status.NodeInfo.OperatingSystem == string(corev1.Windows) {
 		return nil, Refused{"Node " + t.Node + " runs Windows, which is not supported"}
 	}
@@ -166,8 +223,7 @@ func createPod(ctx context.Context, c client.Client, t Task, data []byte) (*core
 	if err != nil {
 		return nil, err
 	}
-	pod := newPod(t, node.Status.NodeInfo, p, borrowed, data)
-	return pod, creationError("pod", t, c.Create(ctx, pod))
+	return newPod(t, node.Status.NodeInfo, p, borrowed, data), nil
 }
 
 // cause returns the text of an error without the task's ID, which differs for each attempt.
@@ -179,9 +235,19 @@ func creationError(kind string, t Task, err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
-		return Refused{oneLine(fmt.Sprintf("the workload cluster refuses the task's %s for Node %s: %s", kind, t.Node, t.cause(err)))}
+	case isRefusal(err):
+		return refusal(kind, t, err)
 	default:
 		return fmt.Errorf("failed to create the task's %s for Node %s: %w", kind, t.Node, err)
 	}
+}
+
+// isRefusal reports whether an error is the answer of admission or authorization.
+func isRefusal(err error) bool {
+	isInvalid := apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err)
+	return isInvalid || apierrors.IsForbidden(err)
+}
+
+func refusal(kind string, t Task, err error) Refused {
+	return Refused{oneLine(fmt.Sprintf("the workload cluster refuses the task's %s for Node %s: %s", kind, t.Node, t.cause(err)))}
 }

@@ -34,7 +34,9 @@ type Cluster interface {
 }
 
 // needsInput reports whether the pod of a task waits for Send to write its archive.
-func (t Task) needsInput() bool { return t.Verb == Prepare && t.Change.Rotation.Token != "" }
+func (t Task) needsInput() bool {
+	return t.component == lacksInput || (t.Verb == Prepare && t.Change.Rotation.Token != "")
+}
 
 // awaitInput returns commands that end the pod unless the input comes within five minutes. enter precedes a binary of the host.
 func awaitInput(enter string) string {

@@ -1,6 +1,7 @@
 package nodetask
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
@@ -19,6 +20,9 @@ const (
 	containerName = "task"
 	archiveFolder = "/task"
 	archiveKey    = "task.tar.gz"
+	archiveEnv    = "ARCHIVE"
+	nameLabel     = "app.kubernetes.io/name"
+	appName       = "drover-task"
 	// componentLabel is on the pod of a Prepare without a Secret: the pod contains its archive, or gets it from Send.
 	componentLabel = "app.kubernetes.io/component"
 	inline         = "inline"
@@ -31,7 +35,7 @@ func nodeHash(node string) string { return fmt.Sprintf("%x", sha256.Sum256([]byt
 // labels select the pods and Secrets of a node. The name of a node may be too long for a label.
 func labels(node string) map[string]string {
 	return map[string]string{
-		"app.kubernetes.io/name": "drover-task", "app.kubernetes.io/managed-by": "drover", "app.kubernetes.io/instance": nodeHash(node),
+		nameLabel: appName, "app.kubernetes.io/managed-by": "drover", "app.kubernetes.io/instance": nodeHash(node),
 	}
 }
 
@@ -47,7 +51,7 @@ func (t Task) meta() metav1.ObjectMeta {
 func (t Task) isInline() bool {
 	c := t.Change
 	mayContainSecret := c.Rotation.Token != "" || len(c.Settings)+len(c.Files)+len(c.Source.Environment) > 0 || c.Source.ArtifactURL != ""
-	return t.Verb == Prepare && c.Rotation.Keys != hostchange.KeysStay && !mayContainSecret
+	return t.component == inline || (t.Verb == Prepare && c.Rotation.Keys != hostchange.KeysStay && !mayContainSecret)
 }
 
 // hasSecret reports whether the pod of a task reads its archive from a Secret.
@@ -75,11 +79,12 @@ func (t Task) command(p platform) []string {
 	return append(p.load(), hostShell, "-c", line+" >/dev/termination-log", "task")
 }
 
-// newPod returns the pod of a task. The pod uses no file of its image.
+// newPod returns the pod of a task. The pod uses no file of its image. It has no priority class, because the kubelet of a
+// full Node ends other pods to admit a critical one.
 func newPod(t Task, host corev1.NodeSystemInfo, p platform, borrowed image, archive []byte) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: t.meta(), Spec: corev1.PodSpec{
 		NodeName: t.Node, HostPID: true, HostNetwork: true, DNSPolicy: corev1.DNSDefault,
-		RestartPolicy: corev1.RestartPolicyNever, PriorityClassName: "system-node-critical",
+		RestartPolicy:                corev1.RestartPolicyNever,
 		Tolerations:                  []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
 		AutomountServiceAccountToken: ptr.To(false), EnableServiceLinks: ptr.To(false), TerminationGracePeriodSeconds: ptr.To[int64](1),
 		Containers: []corev1.Container{{
@@ -94,11 +99,13 @@ func newPod(t Task, host corev1.NodeSystemInfo, p platform, borrowed image, arch
 	}}
 	mountHost(pod, host, p)
 	switch {
+	case t.Repeated:
+		pod.Spec.Containers[0].Args = append(pod.Spec.Containers[0].Args, "repeated")
 	case t.needsInput():
 		pod.Labels[componentLabel] = lacksInput
 	case t.isInline():
 		pod.Labels[componentLabel] = inline
-		pod.Spec.Containers[0].Env = append([]corev1.EnvVar{{Name: "ARCHIVE", Value: base64.StdEncoding.EncodeToString(archive)}}, neutralEnvironment()...)
+		pod.Spec.Containers[0].Env = append([]corev1.EnvVar{{Name: archiveEnv, Value: base64.StdEncoding.EncodeToString(archive)}}, neutralEnvironment()...)
 	case t.Verb == Prepare:
 		mount(pod, "task", archiveFolder, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: pod.Name, DefaultMode: ptr.To[int32](0o400)}})
 	}
@@ -107,11 +114,7 @@ func newPod(t Task, host corev1.NodeSystemInfo, p platform, borrowed image, arch
 
 // resultOf reads the state of a task from its pod.
 func resultOf(verb Verb, pod *corev1.Pod) Result {
-	var container corev1.ContainerState
-	if len(pod.Status.ContainerStatuses) > 0 {
-		container = pod.Status.ContainerStatuses[0].State
-	}
-	subject := "the task's pod on Node " + pod.Spec.NodeName
+	container := stateOf(pod)
 	switch {
 	case container.Terminated != nil:
 		ended := container.Terminated
@@ -123,15 +126,16 @@ func resultOf(verb Verb, pod *corev1.Pod) Result {
 		if ended.ExitCode == 0 && slices.Contains(results, State(state)) {
 			return Result{State(state), oneLine(message)}
 		}
-		return Result{Absent, oneLine(fmt.Sprintf("%s has ended without a result: %s %s", subject, ended.Reason, ended.Message))}
-	case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
-		return Result{Absent, oneLine(fmt.Sprintf("%s has ended without a result: %s %s", subject, pod.Status.Reason, pod.Status.Message))}
+		// Only the pod's status says that the kubelet has evicted the pod.
+		return Result{Absent, describe(pod, "has ended without a result", cmp.Or(pod.Status.Reason, ended.Reason), cmp.Or(pod.Status.Message, ended.Message))}
+	case hasEnded(pod):
+		return Result{Absent, describe(pod, "has ended without a result", pod.Status.Reason, pod.Status.Message)}
 	case container.Running != nil && pod.Labels[componentLabel] == lacksInput:
 		return Result{State: AwaitsInput}
-	case container.Running != nil || pod.Status.Phase == corev1.PodRunning:
+	case isObstacle(container.Waiting):
+		return Result{Pending, describe(pod, "does not start", container.Waiting.Reason, container.Waiting.Message)}
+	case container.Waiting == nil && (container.Running != nil || pod.Status.Phase == corev1.PodRunning):
 		return Result{State: Running}
-	case container.Waiting != nil && container.Waiting.Reason != "ContainerCreating":
-		return Result{Pending, oneLine(fmt.Sprintf("%s does not start: %s %s", subject, container.Waiting.Reason, container.Waiting.Message))}
 	default:
 		return Result{State: Pending}
 	}

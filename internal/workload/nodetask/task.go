@@ -33,6 +33,12 @@ type Task struct {
 	// Change and HealthTimeout are only for Prepare. HealthTimeout is how long the Switch waits for a healthy RKE2.
 	Change        hostchange.Change
 	HealthTimeout time.Duration
+	// Repeated is true for a Switch that the host may have received before. The host begins the Switch only if its own
+	// record proves that the Switch has not begun, and otherwise answers as to a Read.
+	Repeated bool
+
+	// component is the componentLabel of the pod that Renew replaces.
+	component string
 }
 
 // State is how far a task is.
@@ -62,13 +68,14 @@ const (
 )
 
 // Result is the state of a task with its cause. The Message contains no secrets, and is the same for the same cause.
+// Pending has a Message only if the kubelet names an obstacle, and Absent only if a pod has ended without a result.
 type Result struct {
 	State   State
 	Message string
 }
 
 // Refused is the error of a task that has not reached its host: a policy or a quota refuses the pod, the node has no
-// image of RKE2 for the pod, or the pod has not received its input.
+// room or no image of RKE2 for the pod, or the pod has not received its input.
 type Refused struct{ Reason string }
 
 // Error implements error.

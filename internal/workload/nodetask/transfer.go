@@ -1,6 +1,7 @@
 package nodetask
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -29,6 +31,10 @@ const (
 	// slowestLink, in bytes per second, gives a transfer its deadline.
 	slowestLink = 50_000
 )
+
+// transfers has the names of the pods that this process uses. A manager that was killed has left the others, which would
+// take room on their Nodes until transferLife ends.
+var transfers sync.Map
 
 // storeScript has the arguments path, size and SHA-256. The file is on the disk of etcd, which also needs room for the restore.
 // The standard error stays open, because containerd ends the input when an output ends.
@@ -82,6 +88,8 @@ func onHost(ctx context.Context, cluster Streams, node string, size int64, comma
 	ctx, cancel := context.WithTimeout(ctx, min(transferLife, 2*transferStart+time.Duration(size/slowestLink)*time.Second))
 	defer cancel()
 	t := Task{ID: rand.String(12), Verb: transfer, Node: node}
+	transfers.Store(t.meta().Name, true)
+	defer transfers.Delete(t.meta().Name)
 	defer func() {
 		ctx, cancel := workload.ForCalls(context.WithoutCancel(ctx), 1)
 		defer cancel()
@@ -97,21 +105,25 @@ func onHost(ctx context.Context, cluster Streams, node string, size int64, comma
 	return nil
 }
 
-// startTransfer returns when the pod runs.
+// startTransfer returns when the pod runs. Each transfer has a new pod, so the caller's next attempt replaces one that
+// does not start.
 func startTransfer(ctx context.Context, c client.Client, t Task) (platform, error) {
-	ctx, cancel := context.WithTimeout(ctx, transferStart)
+	starting, cancel := context.WithTimeout(ctx, transferStart)
 	defer cancel()
-	if _, err := createPod(ctx, c, t, nil); err != nil {
+	if _, err := createPod(starting, c, t, nil); err != nil {
 		return platform{}, err
 	}
 	var last Result
-	err := wait.PollUntilContextCancel(ctx, 500*time.Millisecond, true, func(ctx context.Context) (done bool, err error) {
+	err := wait.PollUntilContextCancel(starting, 500*time.Millisecond, true, func(ctx context.Context) (done bool, err error) {
 		last, err = Look(ctx, c, t)
 		return last.State != Pending, err
 	})
 	if err != nil || last.State != Running {
-		return platform{}, errors.New(strings.TrimSuffix("the pod for the transfer has not started: "+last.Message, ": "))
+		delay, _ := Diagnose(ctx, c, t) // the transfer has failed anyway
+		return platform{}, errors.New(strings.TrimSuffix("the pod for the transfer has not started: "+cmp.Or(last.Message, delay.Cause), ": "))
 	}
+	ctx, cancel = workload.ForCalls(ctx, 1)
+	defer cancel()
 	node := &corev1.Node{}
 	if err := c.Get(ctx, client.ObjectKey{Name: t.Node}, node); err != nil {
 		return platform{}, fmt.Errorf("failed to read Node %s: %w", t.Node, err)

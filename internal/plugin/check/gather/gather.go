@@ -74,6 +74,7 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 		check.RemovedFlags: func() { f.Settings = r.settings(ctx) },
 		check.Hosts:        func() { f.Hosts = fact(r.hosts(ctx)) },
 		check.Budgets:      func() { f.Holds = fact(r.holds(ctx, servers, f.Plan.Known)) },
+		check.TaskPods:     func() { f.TaskPods = r.taskPods(ctx, servers, f.Plan.Known) },
 		check.WorkerSkew:   func() { f.Kubelets = fact(r.kubelets(ctx)) },
 		check.EtcdSpace:    func() { f.Databases = r.databases(ctx) },
 		check.Snapshot:     func() { f.Backup = r.backup(ctx) },

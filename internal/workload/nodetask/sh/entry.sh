@@ -1,13 +1,13 @@
 # shellcheck shell=sh
 # Runs in the pod, in the mount namespace of the host. Hands a task to the unit, and prints the state and the message.
-# Usage: entry.sh VERB ID. For prepare, the input is the archive of the task.
+# Usage: entry.sh VERB ID [repeated]. For prepare, the input is the archive of the task.
 # The file "open" is the claim on the switch: a switch renames the file to "begun", and all else removes the file.
 # Both work on a full disk.
 set -eu
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 umask 077
 exec 3>&1 >&2
-verb=$1 id=$2 state=/var/lib/rancher/drover
+verb=$1 id=$2 repeated=${3:-} state=/var/lib/rancher/drover
 dir=$state/tasks/$id current=$state/current
 
 answer() {
@@ -89,6 +89,8 @@ flock 9
 migrate
 [ "$verb" != prepare ] || prepare
 
+# Only the claim proves that a repeated switch has not begun.
+[ -z "$repeated" ] || [ -e "$dir/open" ] || verb='read'
 if [ ! -d "$dir" ]; then
     [ "$verb" = switch ] || answer Failed "The host has no record of the change in $state. The state of the host is unknown."
     mkdir "$dir"
