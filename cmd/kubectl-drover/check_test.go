@@ -71,6 +71,7 @@ func TestCheck(t *testing.T) {
 	t.Run("removed flags", w.removedFlags)
 	t.Run("charts and hosts", w.chartsAndHosts)
 	t.Run("budgets", w.budgets)
+	t.Run("task pods", w.taskPods)
 	t.Run("permissions", w.permissions)
 	t.Run("many clusters", w.manyClusters)
 	t.Run("snapshot, CA and alarm", w.backupAndEtcd)

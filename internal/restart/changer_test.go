@@ -156,7 +156,7 @@ func referToMissingSecret(spec *controlplanev1.RKE2ControlPlaneSpec) {
 	spec.ServerConfig.AuditPolicySecret = &corev1.ObjectReference{Name: "missing-secret"}
 }
 
-func (w *world) forbidPrivilegedPods() {
+func (w *world) forbidPrivilegedPods() (end func()) {
 	label := func(level string) {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: metav1.NamespaceSystem}}
 		text := fmt.Sprintf(`{"metadata":{"labels":{"pod-security.kubernetes.io/enforce":%q}}}`, level)
@@ -171,7 +171,9 @@ func (w *world) forbidPrivilegedPods() {
 		}).WithTimeout(3 * time.Minute).Should(Equal(level == "privileged"))
 	}
 	label("baseline")
-	w.t.Cleanup(func() { label("privileged") })
+	end = func() { label("privileged") }
+	w.t.Cleanup(end)
+	return end
 }
 
 func TestRefusedSwitchIsCanceled(t *testing.T) {

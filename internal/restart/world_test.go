@@ -62,7 +62,9 @@ type world struct {
 	// created counts the task pods by verb.
 	created map[string]int
 	// rotation is the rotation in progress, nil for none.
-	rotation          *record.Rotation
+	rotation *record.Rotation
+	// operation is that of each Subject.
+	operation         *record.Operation
 	secretsUnreadable bool
 	execs             *clustertest.Execs
 }
@@ -96,6 +98,9 @@ func (w *world) GetUncachedClient(context.Context, client.ObjectKey) (client.Cli
 		},
 		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption) error {
 			err := c.Create(ctx, obj, opts...)
+			if len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0 {
+				return err
+			}
 			if _, pod := obj.(*corev1.Pod); pod && err == nil {
 				w.created[strings.Split(obj.GetName(), "-")[1]]++
 			}
@@ -139,7 +144,11 @@ func (w *world) pod(name string, changes ...func(*corev1.Pod)) *corev1.Pod {
 	return pod
 }
 
-func (w *world) subject() *restart.Subject { return restart.Server(w.Scope(), "m0") }
+func (w *world) subject() *restart.Subject {
+	s := w.Scope()
+	s.Operation = w.operation
+	return restart.Server(s, "m0")
+}
 
 func (w *world) machine() *clusterv1.Machine { return w.subject().Machine }
 
@@ -187,9 +196,12 @@ func (w *world) tasks() []corev1.Pod {
 	return list.Items
 }
 
-// report ends all task pods with a result.
+// report ends all task pods that the kubelet lets run with a result. A pod ends only once.
 func (w *world) report(result string) {
 	for _, pod := range w.tasks() {
+		if pod.Status.Phase == corev1.PodSucceeded || !clustertest.Admit(w.t, api, &pod) {
+			continue
+		}
 		ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: result}}
 		pod.Status = corev1.PodStatus{Phase: corev1.PodSucceeded, ContainerStatuses: []corev1.ContainerStatus{{Name: "task", State: ended}}}
 		w.g.Expect(api.Status().Update(w.t.Context(), &pod)).To(Succeed())

@@ -39,6 +39,7 @@ import (
 type workerWorld struct {
 	*clustertest.World
 	*WithT
+	t       *testing.T
 	ctx     context.Context
 	s       *scope.Scope
 	workers *Workers
@@ -62,7 +63,7 @@ const rotatedToken = "rotated"
 
 func newWorkerWorld(t *testing.T, what model.RotationSubject) *workerWorld {
 	w := &workerWorld{
-		World: clustertest.New(t, 0), WithT: NewWithT(t), ctx: t.Context(), now: time.Unix(1800000000, 0), events: events.NewFakeRecorder(100),
+		World: clustertest.New(t, 0), WithT: NewWithT(t), t: t, ctx: t.Context(), now: time.Unix(1800000000, 0), events: events.NewFakeRecorder(100),
 		stored:  record.Rotation{ID: "id", What: what, Step: model.RotationWorkers},
 		answers: map[string]string{}, prepared: map[string]map[string]string{}, begun: map[string]bool{}, execs: clustertest.ServeExecs(t),
 	}
@@ -77,7 +78,7 @@ func newWorkerWorld(t *testing.T, what model.RotationSubject) *workerWorld {
 		WithInterceptorFuncs(interceptor.Funcs{
 			Create: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption) error {
 				obj.SetUID(uuid.NewUUID())
-				if err := w.Calls("create", obj); err != nil {
+				if err := w.Calls("create", obj); err != nil || slices.Contains(opts, client.CreateOption(client.DryRunAll)) {
 					return err
 				}
 				return after(c.Create(ctx, obj, opts...), obj)
@@ -203,6 +204,9 @@ func (w *workerWorld) hostsWork() {
 	for _, pod := range w.pods() {
 		parts, node := strings.Split(pod.Name, "-"), pod.Spec.NodeName
 		verb, id := parts[1], parts[2]
+		if !clustertest.Admit(w.t, w.Workload, &pod) {
+			continue
+		}
 		if pod.Status.Phase == corev1.PodSucceeded || (verb == "prepare" && !w.receive(&pod)) {
 			continue
 		}

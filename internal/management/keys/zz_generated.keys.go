@@ -13,6 +13,7 @@ var documented = []key{
 	{name: "rke2.controlplane.cluster.x-k8s.io/certificates-renewed-at", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/change", isLabel: false, isRecord: true, on: []Kind{"Machine", "also of a worker"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/changed-at", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/changed-fields", isLabel: false, isRecord: true, on: []Kind{"Pod"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/cordoned", isLabel: false, isRecord: true, on: []Kind{"Node"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/created-at", isLabel: false, isRecord: true, on: []Kind{"Machine", "RKE2Restore", "RKE2Rotation"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/deleted-at", isLabel: false, isRecord: true, on: []Kind{"Machine"}},

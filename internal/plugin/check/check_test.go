@@ -73,6 +73,10 @@ func (u *upgrade) database(size, inUse, quota int64) {
 	u.Databases[2] = known(Database{Size: size << 20, InUse: inUse << 20, Quota: quota << 20})
 }
 
+func (u *upgrade) tried(trial model.Fact[Trial]) {
+	u.TaskPods = []TaskPod{{"w1", trial}, {"w2", trial}}
+}
+
 func (u *upgrade) judge() Cluster { return Judge(u.Options, u.Facts) }
 
 func (c Cluster) check(name Name) Check {
@@ -94,6 +98,14 @@ func TestEachCheck(t *testing.T) {
 		{Version, Blocked, "lower than version v1.38.0+rke2r1 that Node cp-b", func(u *upgrade) { u.Observation.Machines[1].Runs = "v1.38.0+rke2r1" }},
 		{Version, Warning, "Node cp-b runs the later version", func(u *upgrade) { u.to("v1.36.4+rke2r1"); u.Observation.Machines[1].Runs = "v1.36.5+rke2r1" }},
 		{Version, Blocked, "more than one minor version", func(u *upgrade) { u.to("v1.38.0+rke2r1"); u.Observation.Rotation = &model.Rotation{} }},
+
+		{TaskPods, Passed, "no host is changed in place", func(*upgrade) {}},
+		{TaskPods, Passed, "has room on 2 Nodes", func(u *upgrade) { u.tried(known(Trial{})) }},
+		{TaskPods, Blocked, "Node w1 is full", func(u *upgrade) { u.tried(known(Trial{Refusal: "Node w1 is full"})) }},
+		{TaskPods, Blocked, "Node w1, w2: a policy changes hostPID", func(u *upgrade) { u.tried(known(Trial{Fatal: []string{"hostPID"}})) }},
+		{TaskPods, Unknown, "may not work", func(u *upgrade) { u.tried(known(Trial{Doubtful: []string{"runtimeClassName"}})) }},
+		{TaskPods, Unknown, "no permission", func(u *upgrade) { u.tried(model.Unknown[Trial]("no permission", now)) }},
+		{Rollout, Blocked, "because of a quota", func(u *upgrade) { u.Observation.Machines[0].MirrorRefusal = "of a quota" }},
 
 		{RemovedAPIs, Passed, "on 3 API servers in the last 7d0h", func(u *upgrade) { u.called(0, "1.38"); u.called(1, "") }},
 		{RemovedAPIs, Passed, "a patch release removes no API", func(u *upgrade) { u.APIServers = nil }},
@@ -243,7 +255,7 @@ func TestACauseIsShownOnce(t *testing.T) {
 
 func TestTableOfManyClusters(t *testing.T) {
 	g, table, u := NewWithT(t), Table{Width: 9}, ready()
-	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  all            passed   13 passed\n"))
+	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  all            passed   14 passed\n"))
 	for i := range maxShown + 2 {
 		u.Step.Errors = append(u.Step.Errors, fmt.Sprint("\x1b[2J", i))
 	}

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/operate"
@@ -250,4 +251,16 @@ func TestAWorkerNeedsAnOperatorWithoutProgress(t *testing.T) {
 	g.Expect(look("old", time.Hour, 6*time.Minute, "one pod").stage).To(Equal(upgradingWorkers))
 	g.Expect(look("new", 19*time.Minute, 0, "").stage).To(Equal(upgradingWorkers))
 	g.Expect(look("new", 21*time.Minute, 0, "").problem).To(Equal("Needs you: a new worker does not join."))
+}
+
+func TestAWorkerWhosePodDoesNotRunNeedsAnOperator(t *testing.T) {
+	workers := deploymentGroup(&clusterv1.MachineDeployment{ObjectMeta: metav1.ObjectMeta{Name: "workers"}})
+	for _, record := range []string{`{"id":"a","state":"Blocked","message":"Node w is full"}`, `{"id":"a","state":"Running","refusal":"Node w is full"}`} {
+		m := clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
+			Name: "w", Labels: map[string]string{clusterv1.MachineDeploymentNameLabel: "workers"}, Annotations: map[string]string{controlplanev1.ChangeAnnotation: record},
+		}}
+		m.Status.NodeRef.Name = "w"
+		p := (&Upgrade{}).ofWorkers(progress{cluster: &cluster{machines: []clusterv1.Machine{m}}, stage: upgradingWorkers}, workers)
+		NewWithT(t).Expect([]any{p.stage, p.message}).To(Equal([]any{needsOperator, "Machine w: Node w is full"}))
+	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/restart"
 )
 
 // deletion is the last message about a deleted Machine, and since when the message has stayed the same.
@@ -37,12 +38,23 @@ func (u *Upgrade) ofWorkers(p progress, g group) progress {
 			return p.needing(needsOperator, explain.NeedsYou(model.Wait{Cause: model.CauseDrain}, "a worker"), oneLine(text), model.RunbookStuckDrain)
 		case !m.Status.NodeRef.IsDefined() && time.Since(m.CreationTimestamp.Time) > model.JoinTime:
 			return p.needing(needsOperator, "Needs you: a new worker does not join.", oneLine("Machine "+m.Name+": "+conditions.GetMessage(m, clusterv1.MachineReadyCondition)))
+		case blockedBy(m) != "":
+			return p.needing(needsOperator, "Needs you: the change of a worker is blocked.", oneLine("Machine "+m.Name+": "+blockedBy(m)), model.RunbookWorkerWaits)
 		case isUpdating(m):
 			text = "Machine " + m.Name + ": " + cmp.Or(conditions.GetMessage(m, clusterv1.MachineUpdatingCondition), "is being changed in place")
 		}
 	}
 	p.message = oneLine(text)
 	return p
+}
+
+// blockedBy returns what keeps the host of a worker from its change in place, empty for nothing.
+func blockedBy(m *clusterv1.Machine) string {
+	record, _ := restart.RecordOf(m)
+	if record.State == model.ChangeBlocked {
+		return record.Message
+	}
+	return record.Refusal
 }
 
 // withoutProgress returns for how long the deletion of a Machine has had a message. The first message counts from the

@@ -93,7 +93,7 @@ func (w *World) Apply(st Step) { //nolint:funlen // a table
 	case HostFails, HostStalls, HostRecovers, KubeletFails, EtcdFails, NodeDeleted, ForeignHookAdded, HooksRemoved, InfrastructureDisappears,
 		HostStartsEarly, KubeletRestarts, MachinePaused, UserDeletes, ComponentFails, SpecMatchesAgain, DrainResumes, LeaderLost, RestoreFails:
 		s.suffer(st.Kind)
-	case PrepareFails, TaskLost, ReloadFails, HostSeesMore, EndInterrupted, StepRunsAgain, MarkedDespiteRestart, RestartUnreadiesNode,
+	case PrepareFails, TaskLost, ReadRefused, ReloadFails, HostSeesMore, EndInterrupted, StepRunsAgain, MarkedDespiteRestart, RestartUnreadiesNode,
 		RestartSilencesNode:
 		s.sufferInChange(st.Kind)
 

@@ -105,6 +105,10 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	if s.Task == TaskPending {
 		out = add(out, TaskLost, n)
 	}
+	// A full Node or a policy keeps the result of a server that works from Drover.
+	if s.Record == Switching && !s.mayStop() && !s.Overdue {
+		out = add(out, ReadRefused, n)
+	}
 	mayEnd := s.Record.restarting() && s.Record != Switching
 	nodeIsPrepared := s.Excluded != Included || s.Record == Evicted
 	if mayEnd && nodeIsPrepared {
@@ -219,6 +223,8 @@ func (s *Server) sufferInChange(k Kind) {
 		s.Overdue = false
 	case TaskLost:
 		s.Task = NoTask
+	case ReadRefused:
+		s.Overdue = true
 	case ReloadFails, HostSeesMore:
 		s.Task = TaskFailed
 	case EndInterrupted:

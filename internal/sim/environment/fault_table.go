@@ -130,7 +130,7 @@ var faults = [NumFaults]struct {
 		usage: "Maximum number of times a firewall refuses connections from Drover to port 9345",
 	},
 	TaskFailure: {
-		name: "task-failures", steps: []Kind{PrepareFails, TaskLost, EndInterrupted, MarkedDespiteRestart, HostSeesMore},
+		name: "task-failures", steps: []Kind{PrepareFails, TaskLost, ReadRefused, EndInterrupted, MarkedDespiteRestart, HostSeesMore},
 		usage: "Maximum number of steps of a change in place or a rotation that are blocked, lost or interrupted",
 	},
 	Hold: {

@@ -172,6 +172,7 @@ const (
 	UserSwapsMode
 	PrepareFails
 	TaskLost
+	ReadRefused
 	EndInterrupted
 	MarkedDespiteRestart
 	// Faults of a rotation. HostReboots is HostRecovers for a host whose RKE2 starts again.

@@ -195,6 +195,7 @@ var sentences = [numKinds]string{
 	UserSwapsMode:        "a user changes the mode between Prefer and Require",
 	PrepareFails:         "the host of %s can't prepare the change",
 	TaskLost:             "the task of %s is lost before its start",
+	ReadRefused:          "the pod that reads the result of %s is refused until the restart is overdue",
 	EndInterrupted:       "Drover stops after it has removed its marks from Node %s",
 	MarkedDespiteRestart: "%s is marked as unhealthy during its restart",
 	RestartUnreadiesNode: "Node %s is not Ready during its restart",

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -59,7 +60,7 @@ func admit(ctx context.Context, c client.Client, t Task, data []byte, others []c
 	admitted = sent.DeepCopy()
 	err = c.Create(ctx, admitted, client.DryRunAll)
 	switch {
-	case apierrors.ReasonForError(err) == metav1.StatusReasonInternalError: // a webhook that does not respond
+	case isWebhookFailure(err):
 		err = refusal("pod", t, err)
 	case err != nil:
 		err = creationError("pod", t, err)
@@ -172,7 +173,7 @@ func raise(to, list corev1.ResourceList) {
 // TryMirrorPod returns why the API server refuses a pod like the mirror pod of a component of RKE2, empty if a dry run
 // passes. A kubelet runs its static pods also if their mirror pods are refused, and reports that only in its log.
 func TryMirrorPod(ctx context.Context, c client.Client, node *corev1.Node, component string) (string, error) {
-	ctx, cancel := workload.ForCalls(ctx, 2)
+	ctx, cancel := workload.ForCalls(ctx, 3)
 	defer cancel()
 	registry, err := registryOf(ctx, c, node)
 	if err != nil {
@@ -201,8 +202,29 @@ func TryMirrorPod(ctx context.Context, c client.Client, node *corev1.Node, compo
 	}
 	mount(pod, "data", "/data", corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/var/lib/rancher/rke2/server"}})
 	err = c.Create(ctx, pod, client.DryRunAll)
-	if isRefusal(err) || apierrors.ReasonForError(err) == metav1.StatusReasonInternalError {
-		return oneLine(err.Error()), nil
+	if !isRefusal(err) && !isWebhookFailure(err) {
+		return "", client.IgnoreAlreadyExists(err)
 	}
-	return "", client.IgnoreAlreadyExists(err)
+	if allowed, reviewErr := MayCreate(ctx, c, "pods"); reviewErr == nil && !allowed {
+		return "", err
+	}
+	return oneLine(err.Error()), nil
+}
+
+// isWebhookFailure reports whether a dry run has failed as it does when a webhook does not respond.
+func isWebhookFailure(err error) bool {
+	return apierrors.ReasonForError(err) == metav1.StatusReasonInternalError
+}
+
+// MayCreate reports whether the client has the permission to create a resource in kube-system. A missing permission has
+// the same status as the refusal of a quota or a policy.
+func MayCreate(ctx context.Context, c client.Client, resource string) (bool, error) {
+	ctx, cancel := workload.ForCalls(ctx, 1)
+	defer cancel()
+	review := &authorizationv1.SelfSubjectAccessReview{}
+	review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{Namespace: metav1.NamespaceSystem, Verb: "create", Resource: resource}
+	if err := c.Create(ctx, review); err != nil {
+		return false, fmt.Errorf("failed to ask for the permission to create %s: %w", resource, err)
+	}
+	return review.Status.Allowed, nil
 }

@@ -40,7 +40,7 @@ func newCluster(t *testing.T) *cluster {
 		WithIndex(&corev1.Pod{}, "spec.nodeName", func(o client.Object) []string { return []string{o.(*corev1.Pod).Spec.NodeName} }).
 		WithInterceptorFuncs(interceptor.Funcs{
 			Create: func(ctx context.Context, inner client.WithWatch, o client.Object, options ...client.CreateOption) error {
-				if err := c.refusal(o); err != nil {
+				if err := c.refusal(o); err != nil || len((&client.CreateOptions{}).ApplyOptions(options).DryRun) > 0 {
 					return err
 				}
 				c.writes++
@@ -196,7 +196,7 @@ func TestAPodThatDoesNotRunHasNoResult(t *testing.T) {
 		{container(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}), Result{State: Running}},
 		{container(corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImageNeverPull"}}), Result{Pending, "does not start: ErrImageNeverPull"}},
 		{container(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "Blocked\n"}}), Result{Absent, "without a result: Blocked"}},
-		{corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfpods"}, Result{Absent, "without a result: OutOfpods"}},
+		{corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfpods"}, Result{Absent, "is full: remove a pod from the Node"}},
 	} {
 		if got := resultOf(Switch, &corev1.Pod{Status: c.status}); got.State != c.want.State || !strings.HasSuffix(got.Message, c.want.Message) {
 			t.Errorf("got %+v, want %+v", got, c.want)

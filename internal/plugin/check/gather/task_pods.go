@@ -7,14 +7,10 @@ import (
 	"slices"
 	"sync"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/forecast"
-	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
@@ -75,8 +71,10 @@ func (r *reader) inPlaceNodes(ctx context.Context, servers []forecast.Server, pl
 	}
 	for i := range machines.Items {
 		m := &machines.Items[i]
-		inPlace := slices.ContainsFunc(groups, func(g group) bool { return g.inPlace && g.name == m.Labels[clusterv1.MachineDeploymentNameLabel] })
-		stays := desired.IsWorker(m) && m.Status.NodeRef.IsDefined() && m.DeletionTimestamp.IsZero()
+		inPlace := slices.ContainsFunc(groups, func(g group) bool {
+			return g.inPlace && g.name == m.Labels[clusterv1.MachineDeploymentNameLabel] && g.machine.Bootstrap.ConfigRef.Kind == "RKE2ConfigTemplate"
+		})
+		stays := m.Status.NodeRef.IsDefined() && m.DeletionTimestamp.IsZero()
 		if inPlace && stays && m.Spec.Version != r.Target.String() {
 			nodes = append(nodes, m.Status.NodeRef.Name)
 		}
@@ -84,21 +82,17 @@ func (r *reader) inPlaceNodes(ctx context.Context, servers []forecast.Server, pl
 	return nodes, nil
 }
 
-// mayCreateTasks returns an error unless a refused dry run would be the answer of admission. A missing permission has the
-// same status as a quota or a policy.
+// mayCreateTasks returns an error unless a refused dry run would be the answer of admission.
 func (r *reader) mayCreateTasks(ctx context.Context) error {
 	if r.unreachable != nil {
 		return r.unreachable
 	}
-	ctx, cancel := workload.ForCalls(ctx, 2)
-	defer cancel()
 	for _, resource := range []string{"pods", "secrets"} {
-		review := &authorizationv1.SelfSubjectAccessReview{}
-		review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{Namespace: metav1.NamespaceSystem, Verb: "create", Resource: resource}
-		if err := r.cluster.Workload.Client().Create(ctx, review); err != nil {
-			return fmt.Errorf("failed to ask for the permission to create %s: %w", resource, err)
+		allowed, err := nodetask.MayCreate(ctx, r.cluster.Workload.Client(), resource)
+		if err != nil {
+			return err
 		}
-		if !review.Status.Allowed {
+		if !allowed {
 			return fmt.Errorf("the dry run needs the permission to create %s in the namespace kube-system of the workload cluster", resource)
 		}
 	}

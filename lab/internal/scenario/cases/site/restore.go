@@ -59,7 +59,7 @@ func playRestoreLocal(ctx context.Context, r *harness.Run) {
 	c.checkDryRuns(ctx)
 	c.goBack(ctx)
 
-	c.WithKills(ctx, "restore", func() { c.restoreDespiteKills(ctx) })
+	c.WithKills(ctx, "restore", func() { c.complete(ctx, c.confirm(ctx, "killed")) })
 	c.CheckWorkerPods(ctx, pods)
 	c.checkListed(ctx)
 
@@ -95,27 +95,6 @@ func (c *localRestore) goBack(ctx context.Context) {
 	c.waitForNoRecord(ctx)
 	c.Run.Check("data", "are the present ones after a restore that has failed", hasMarker(ctx, c.InPlace, "after"), "ConfigMap after")
 	onHost(ctx, c.InPlace, c.server, "rm "+dropIn+" && systemctl daemon-reload")
-}
-
-// restoreDespiteKills follows the manual if a kill comes between the record of the switch and its task. Drover makes no
-// second attempt to replace data, so that restore ends with nothing changed.
-func (c *localRestore) restoreDespiteKills(ctx context.Context) {
-	began, order := time.Now(), c.confirm(ctx, "killed")
-	happened := func(is func(timeline.Event) bool) bool { return timeline.Count(c.Run.Log.Events(), began, is) > 0 }
-	canceled := func(e timeline.Event) bool {
-		return e.Kind == timeline.ChangeState && e.Detail == timeline.StateCanceled
-	}
-	harness.Require(c.Run.WaitFor(ctx, "the host to begin or cancel the restore", func(context.Context) (bool, string, error) {
-		return happened(changes.Stops) || happened(canceled), "RKE2 runs", nil
-	}))
-	if happened(canceled) {
-		order.ExpectEnd(ctx, "Refused")
-		c.waitForNoRecord(ctx)
-		isUntouched := !happened(changes.Stops) && hasMarker(ctx, c.InPlace, "after")
-		c.Run.Check("server", "keeps running with its data after a restore that has not begun", isUntouched, "ConfigMap after")
-		order = c.confirm(ctx, "killed-again")
-	}
-	c.complete(ctx, order)
 }
 
 func (c *localRestore) waitForNoRecord(ctx context.Context) {
