@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -65,12 +64,14 @@ func (w *checked) taskPods(t *testing.T) {
 	g.Eventually(result).Should(Equal(passed))
 
 	// The kubeconfig of the cluster may only read.
-	reader := w.operator("reader", rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}})
-	limited, err := clientcmd.BuildConfigFromFlags("", reader)
-	g.Expect(err).NotTo(HaveOccurred())
+	meta := metav1.ObjectMeta{Name: "reader"}
+	w.create(&rbacv1.ClusterRole{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}}}})
+	w.create(&rbacv1.ClusterRoleBinding{
+		ObjectMeta: meta, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: meta.Name}, Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: meta.Name}},
+	})
 	g.Eventually(func() string {
 		s := w.session()
-		s.Connector.Clusters = workload.New(workload.Kubeconfigs{Secrets: s.Client, Adjust: func(c *rest.Config) { *c = *limited }})
+		s.Connector.Clusters = workload.New(workload.Kubeconfigs{Secrets: s.Client, Adjust: func(c *rest.Config) { c.Impersonate.UserName = meta.Name }})
 		return w.ask(t, question(newVersion), s).of(check.TaskPods)
 	}).Should(HavePrefix("unknown: the dry run needs the permission to create pods"))
 

@@ -248,7 +248,8 @@ func TestRefusedCheckOfAFailureIsNamed(t *testing.T) {
 // announceRestore brings a restore on the host to StepAnnounce, and returns the call of the Switch.
 func (w *world) announceRestore() func() error {
 	w.operation = &record.Operation{Kind: record.Restores, Name: "back", Record: &record.Record{Kind: record.Restores, Phase: record.Started}}
-	w.operation.Record.HostPath = "/copy"
+	w.operation.Record.HostPath, w.operation.Record.Identity.Token = "/copy", "token"
+	w.g.Expect(w.operation.Record.Save(w.t.Context(), w.Management, w.Cluster, "back")).NotTo(BeNil())
 	s := w.Scope()
 	s.Operation = w.operation
 	from, to := w.subject().StatesFor(restart.Request(s, model.ForRestore), clustertest.Version)
