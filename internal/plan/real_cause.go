@@ -2,7 +2,6 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -73,7 +72,8 @@ func (v *view) withMirrorRefusal(w model.Wait, m *model.Machine) model.Wait {
 	if i < 0 && w.Cause != model.CauseUnreachable {
 		return w
 	}
-	if !strings.Contains(w.Message, m.MirrorRefusal) {
+	isAboutHealth := i >= 0 && (w.Cause == model.CauseUnhealthy || awaitsMirror(m))
+	if !isAboutHealth || v.ProblemOf(m) != model.ComponentNotHealthy { // the reason of the component is the refusal
 		w.Message += "; " + m.MirrorRefusal
 	}
 	if i < 0 {

@@ -148,7 +148,8 @@ func (c *Changer) ask(ctx context.Context, cluster *workload.Cluster, task nodet
 		return "", nil
 	}
 	task.Verb = nodetask.Read
-	if task.Repeated, err = mayRepeat(); task.Repeated {
+	task.Repeated, err = mayRepeat()
+	if task.Repeated {
 		task.Verb = nodetask.Switch
 	}
 	if err == nil {

@@ -61,7 +61,8 @@ func differences(path string, a, b any) []string {
 	var out []string
 	was, is := byName(a), byName(b)
 	for _, name := range keysOf(was, is) {
-		if item := path + "[" + name + "]"; was[name] == nil || is[name] == nil {
+		item := path + "[" + name + "]"
+		if was[name] == nil || is[name] == nil {
 			out = append(out, item)
 		} else {
 			out = append(out, differences(item, was[name], is[name])...)
