@@ -25,7 +25,7 @@ func startForScenario(ctx context.Context, dir string, setup harness.Setup, say 
 	return labclient.Start(ctx, labclient.Options{
 		Arguments: host.Arguments{
 			ProviderLater: setup.ProviderLater, Nodes: setup.Nodes, Images: setup.Images, Releases: setup.Releases, S3: setup.S3,
-			InPlaceUpdates: setup.InPlaceHooks, Metal3: setup.Metal3, EmptyHosts: setup.Hosts,
+			InPlaceUpdates: setup.InPlaceHooks, Metal3: setup.Metal3, EmptyHosts: setup.Hosts, PowerLosses: setup.PowerLosses,
 		},
 		Dir: dir, Provider: provider, Step: say, EndWithCaller: true,
 	})

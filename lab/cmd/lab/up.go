@@ -82,7 +82,7 @@ func up(cmd *cobra.Command, dir string, o upOptions) error {
 		return err
 	}
 	say := newProgress(cmd.OutOrStdout())
-	o.Dir, o.Step = dir, say
+	o.Dir, o.Step, o.PowerLosses = dir, say, true
 	lab, err := labclient.Start(cmd.Context(), o.Options)
 	if err != nil {
 		return err

@@ -125,6 +125,7 @@ func (h *host) start(ctx context.Context, down func()) error {
 		return err
 	}
 	machines.Releases = h.Releases
+	h.chooseDisks(machines)
 	programs, _, err := h.imagesOfNodes()
 	if err != nil {
 		return err
@@ -150,6 +151,18 @@ func (h *host) start(ctx context.Context, down func()) error {
 		return h.startBare(ctx)
 	}
 	return h.startManagement(ctx)
+}
+
+// chooseDisks reports what a power loss does to the disks of this lab.
+func (h *host) chooseDisks(machines *machine.Manager) {
+	if !h.PowerLosses {
+		return
+	}
+	if err := machines.LoseUnsynced(); err != nil {
+		h.step("disks keep all writes in a power loss; other disks need root, loop devices and mke2fs: " + err.Error())
+		return
+	}
+	h.step("disks lose what was not synced in a power loss")
 }
 
 // startManagement starts the first management cluster. Afterwards the control socket can start the provider under test

@@ -30,6 +30,8 @@ type Arguments struct {
 	S3 bool `json:"s3,omitempty"`
 	// Metal3 says that Metal3's provider runs on the first management cluster, with the lab as its bare-metal operator.
 	Metal3 bool `json:"metal3,omitempty"`
+	// PowerLosses says that a killed machine loses what was not synced, if the computer allows such disks.
+	PowerLosses bool `json:"powerLosses,omitempty"`
 	// InPlaceUpdates says that Cluster API updates Machines in place, with the runtime extension of the provider under test.
 	InPlaceUpdates bool `json:"inPlaceUpdates,omitempty"`
 }

@@ -8,11 +8,6 @@ import (
 	"time"
 )
 
-// removeDisk deletes the directory of a machine, except for the logs.
-func (m *Manager) removeDisk(disk string) error {
-	return errors.Join(m.keepLogs(filepath.Base(disk)), os.RemoveAll(disk))
-}
-
 // keepLogs moves /var/log of a machine to the logs of the lab, because the cause of a failure is often on a host that is
 // gone by then. The time tells the Machines of one host apart.
 func (m *Manager) keepLogs(name string) error {

@@ -96,6 +96,10 @@ type Info struct {
 	Frozen bool
 	// Cut machines are disconnected from the network.
 	Cut bool
+	// LosesUnsynced is true if the disk loses what was not synced when the machine is killed.
+	LosesUnsynced bool
+	// PowerLoss is what such a disk has lost, until the next boot.
+	PowerLoss PowerLoss
 	// Boot is the result of the user data.
 	Boot guest.BootResult
 	// Bootstrap is the result that the bootstrap script reported.

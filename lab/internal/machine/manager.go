@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/drover-project/drover/lab/internal/machine/cgroup"
+	"github.com/drover-project/drover/lab/internal/machine/disk"
 	"github.com/drover-project/drover/lab/internal/machine/guest"
 )
 
@@ -36,6 +37,8 @@ type Manager struct {
 
 	runDir  string
 	network *network
+	// losesUnsynced is true if new machines get a device.
+	losesUnsynced bool
 
 	mu       sync.Mutex
 	machines map[string]*machine
@@ -48,6 +51,12 @@ type machine struct {
 	spec Spec
 	fate *fate // set by the first call that ends the machine
 	disk string
+	// device has the files of the disk directory, except for the logs. Most machines have none.
+	device *disk.Disk
+	// mounts is the mount namespace of a machine with a device.
+	mounts *os.File
+	// powerErr is why the last power loss is not proven. It is valid once dead is closed.
+	powerErr error
 	// groups are the control groups that the machine has to itself, if it runs a published release.
 	groups []cgroup.Group
 
@@ -61,6 +70,8 @@ type machine struct {
 type fate struct {
 	state  State
 	reason string
+	// isPowerLoss is false if the disk keeps all writes.
+	isPowerLoss bool
 }
 
 // NewManager creates the bridge lab0 with the address 10.77.0.1/16 in the network namespace of this process. The
@@ -89,7 +100,7 @@ func (m *Manager) Boot(ctx context.Context, spec Spec) (Info, error) {
 	if err != nil {
 		return Info{}, fmt.Errorf("boot machine %q: %w", spec.Name, err)
 	}
-	if err = m.start(mc, m.writeDisk); err == nil {
+	if err = m.start(mc, m.newDisk, writeUserData); err == nil {
 		err = m.awaitUp(ctx, mc)
 	}
 	if err != nil {
@@ -105,7 +116,7 @@ func (m *Manager) awaitUp(ctx context.Context, mc *machine) error {
 	case <-mc.dead:
 		return errors.New(m.infoOf(mc).Reason)
 	case <-ctx.Done():
-		m.end(mc, Failed, "gave up waiting for its start: "+ctx.Err().Error())
+		m.end(mc, fate{state: Failed, reason: "gave up waiting for its start: " + ctx.Err().Error()})
 		return ctx.Err()
 	}
 }
@@ -150,7 +161,7 @@ func (m *Manager) newMachine(spec Spec, ip netip.Addr) *machine {
 			Name: spec.Name, Hostname: cmp.Or(spec.Hostname, spec.Name), Cluster: spec.Cluster, Role: spec.Role, IP: ip,
 			ProviderID: spec.ProviderID, FailureDomain: spec.FailureDomain,
 			State: Starting, Boot: guest.BootResult{State: guest.BootPending},
-			Bootstrap: guest.BootstrapResult{State: guest.BootPending},
+			Bootstrap: guest.BootstrapResult{State: guest.BootPending}, LosesUnsynced: m.losesUnsynced,
 		},
 		spec: spec,
 		disk: filepath.Join(m.runDir, "machines", spec.Name),
@@ -181,7 +192,7 @@ func (m *Manager) Readdress(name string) error {
 func (m *Manager) bootAgain(name string, ip netip.Addr) error {
 	mc, err := m.reset(name, ip)
 	if err == nil {
-		err = m.start(mc, func(string, Spec) error { return nil })
+		err = m.start(mc, keepDisk, func(string, Spec) error { return nil })
 	}
 	if err != nil {
 		return fmt.Errorf("boot machine %s again: %w", name, err)
@@ -200,8 +211,8 @@ func (m *Manager) reset(name string, ip netip.Addr) (*machine, error) {
 	case old.info.State != Terminated:
 		return nil, fmt.Errorf("the machine is %s", old.info.State)
 	}
-	mc := &machine{info: old.info, spec: old.spec, disk: old.disk}
-	mc.info.State, mc.info.Reason, mc.info.Cut = Starting, "", false
+	mc := &machine{info: old.info, spec: old.spec, disk: old.disk, device: old.device}
+	mc.info.State, mc.info.Reason, mc.info.Cut, mc.info.PowerLoss = Starting, "", false, PowerLoss{}
 	mc.info.IP = cmp.Or(ip, mc.info.IP)
 	m.add(mc)
 	return mc, nil
@@ -227,19 +238,18 @@ func (m *Manager) List() []Info {
 	return infos
 }
 
-// Kill stops a machine immediately, as in a power failure: connections stay open at the other end. The disk remains. If
-// the machine does not run, Kill does nothing.
+// Kill stops a machine immediately, as in a power failure: connections stay open at the other end. The disk remains,
+// but see LoseUnsynced. If the machine does not run, Kill does nothing.
 func (m *Manager) Kill(name string) error {
 	mc, err := m.find(name)
 	if err != nil {
 		return fmt.Errorf("kill machine %s: %w", name, err)
 	}
-	m.end(mc, Terminated, "killed")
-	m.update(mc, func(info *Info) {
-		if info.Reason == Reboots {
-			info.Reason = "killed"
-		}
-	})
+	m.end(mc, fate{state: Terminated, reason: "killed", isPowerLoss: true})
+	if mc.powerErr != nil {
+		return fmt.Errorf("kill machine %s: %w", name, mc.powerErr)
+	}
+	m.cancelReboot(mc)
 	return nil
 }
 
@@ -249,8 +259,8 @@ func (m *Manager) Remove(name string) error {
 	if errors.Is(err, ErrNotFound) {
 		return nil
 	}
-	m.end(mc, Terminated, "removed")
-	if err := m.removeDisk(mc.disk); err != nil {
+	m.end(mc, fate{state: Terminated, reason: "removed"})
+	if err := m.removeDisk(mc); err != nil {
 		return fmt.Errorf("remove disk of machine %s: %w", name, err)
 	}
 	m.mu.Lock()
@@ -260,11 +270,14 @@ func (m *Manager) Remove(name string) error {
 	return nil
 }
 
-// Close kills all machines, and moves their logs to those of the lab. Their disks remain.
+// Close kills all machines, and moves their logs to those of the lab. Their disk directories remain.
 func (m *Manager) Close() {
 	for _, info := range m.List() {
 		// A machine that was removed in the meantime needs no kill.
-		_ = m.Kill(info.Name)
+		if mc, err := m.find(info.Name); err == nil {
+			m.end(mc, fate{state: Terminated, reason: "killed"})
+			m.cancelReboot(mc)
+		}
 		_ = m.keepLogs(info.Name) // the lab ends also without them
 	}
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/drover-project/drover/lab/internal/machine/cgroup"
 	"github.com/drover-project/drover/lab/internal/machine/guest"
-	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
 // consoleFile, in a machine's disk directory, contains the output of the machine's first processes.
@@ -29,13 +28,17 @@ const (
 )
 
 // start prepares the disk and starts the machine. After an error, no process of the machine remains.
-func (m *Manager) start(mc *machine, prepare func(disk string, spec Spec) error) error {
+func (m *Manager) start(mc *machine, provide func(*machine) error, write func(root string, spec Spec) error) error {
 	defer close(mc.started)
-	err := prepare(mc.disk, mc.spec)
+	err := provide(mc)
+	if err == nil {
+		err = write(mc.root(), mc.spec)
+	}
 	if err == nil {
 		err = m.run(mc)
 	}
 	if err != nil {
+		_, _ = mc.switchOff(false)
 		m.update(mc, func(info *Info) { info.State, info.Reason = Failed, err.Error() })
 		close(mc.dead)
 	}
@@ -59,6 +62,14 @@ func (m *Manager) run(mc *machine) error {
 		Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNS | syscall.CLONE_NEWNET | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC,
 		Setsid:     true,
 	}
+	if mc.device != nil {
+		mount, err := mc.device.Mount()
+		if err != nil {
+			return err
+		}
+		defer func() { _ = mount.Close() }()
+		cmd.ExtraFiles = []*os.File{mount}
+	}
 	config, err := cmd.StdinPipe()
 	if err != nil {
 		return fmt.Errorf("make pipe: %w", err)
@@ -81,42 +92,12 @@ func (m *Manager) run(mc *machine) error {
 	return nil
 }
 
-// writeDisk creates an empty disk directory. Files of an earlier machine with the same name are deleted.
-func (m *Manager) writeDisk(disk string, spec Spec) error {
-	if err := m.removeDisk(disk); err != nil {
-		return fmt.Errorf("clear disk: %w", err)
-	}
-	if err := os.MkdirAll(disk, 0o755); err != nil {
-		return fmt.Errorf("make disk: %w", err)
-	}
-	return writeUserData(disk, spec)
-}
-
-func writeUserData(disk string, spec Spec) error {
-	switch {
-	case len(spec.BootstrapData) == 0:
-		return nil
-	case spec.Format == Ignition:
-		return writeOnDisk(disk, paths.IgnitionFile, spec.BootstrapData)
-	}
-	return writeOnDisk(disk, paths.UserDataFile, spec.BootstrapData)
-}
-
-// writeOnDisk writes a file below /var of a machine that does not run: the directory var of the disk is /var in the machine.
-func writeOnDisk(disk, path string, content []byte) error {
-	file := filepath.Join(disk, path)
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	if err := os.WriteFile(file, content, 0o600); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return nil
-}
-
 // connect connects the machine to the network, and sends its configuration.
 func (m *Manager) connect(mc *machine, pid int, config io.WriteCloser) error {
 	spec := mc.spec
+	if err := mc.holdMounts(pid); err != nil {
+		return err
+	}
 	if err := m.network.plug(pid, mc.info.IP, spec.IPFamily); err != nil {
 		return err
 	}
@@ -138,6 +119,7 @@ func (m *Manager) connect(mc *machine, pid int, config io.WriteCloser) error {
 		Releases:      m.Releases,
 		ControlGroups: mc.groups,
 		Disk:          mc.disk,
+		OnDevice:      mc.device != nil,
 		Hidden:        m.runDir,
 		LabBinary:     spec.LabBinary,
 		KubeBinary:    spec.KubeBinary,
@@ -158,8 +140,13 @@ func (m *Manager) follow(mc *machine, cmd *exec.Cmd, reports io.Reader) {
 	if err := cgroup.Remove(mc.groups); err != nil {
 		fmt.Fprintln(os.Stderr, "machine "+mc.info.Name+":", err)
 	}
+	m.mu.Lock()
+	isPowerLoss := mc.fate != nil && mc.fate.isPowerLoss
+	m.mu.Unlock()
+	var loss PowerLoss
+	loss, mc.powerErr = mc.switchOff(isPowerLoss)
 	m.update(mc, func(info *Info) {
-		info.Frozen = false
+		info.Frozen, info.PowerLoss = false, loss
 		switch {
 		case mc.fate != nil:
 			info.State, info.Reason = mc.fate.state, mc.fate.reason
@@ -203,7 +190,7 @@ func (m *Manager) readReports(mc *machine, reports io.Reader) (failure string) {
 
 // reboot ends a machine, and boots it again. A machine that something else has ended meanwhile stays off.
 func (m *Manager) reboot(mc *machine) {
-	m.end(mc, Terminated, Reboots)
+	m.end(mc, fate{state: Terminated, reason: Reboots})
 	time.Sleep(firmwareTime)
 	if current, err := m.find(mc.spec.Name); err != nil || current != mc || m.infoOf(mc).Reason != Reboots {
 		return
@@ -213,8 +200,17 @@ func (m *Manager) reboot(mc *machine) {
 	}
 }
 
+// cancelReboot makes a machine stay off that is off for a reboot.
+func (m *Manager) cancelReboot(mc *machine) {
+	m.update(mc, func(info *Info) {
+		if info.Reason == Reboots {
+			info.Reason = "killed"
+		}
+	})
+}
+
 // end kills a machine and waits until all its processes have ended.
-func (m *Manager) end(mc *machine, state State, reason string) {
+func (m *Manager) end(mc *machine, how fate) {
 	<-mc.started
 	select {
 	case <-mc.dead:
@@ -223,7 +219,7 @@ func (m *Manager) end(mc *machine, state State, reason string) {
 	}
 	m.mu.Lock()
 	if mc.fate == nil {
-		mc.fate = &fate{state, reason}
+		mc.fate = &how
 	}
 	m.mu.Unlock()
 	// The network is disconnected first. Otherwise the ending processes would close their connections.

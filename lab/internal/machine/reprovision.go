@@ -29,11 +29,11 @@ func (m *Manager) Reprovision(ctx context.Context, spec Spec, disk Disk) (Info, 
 	if err != nil {
 		return Info{}, fmt.Errorf("provision machine %q again: %w", spec.Name, err)
 	}
-	prepare := replaceUserData
+	provide, write := keepDisk, replaceUserData
 	if disk == WipeDisk {
-		prepare = m.writeDisk
+		provide, write = m.newDisk, writeUserData
 	}
-	if err = m.start(mc, prepare); err == nil {
+	if err = m.start(mc, provide, write); err == nil {
 		err = m.awaitUp(ctx, mc)
 	}
 	if err != nil {
@@ -51,7 +51,7 @@ func (m *Manager) succeed(spec Spec) (*machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.end(old, Terminated, "provisioned again")
+	m.end(old, fate{state: Terminated, reason: "provisioned again"})
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.machines[spec.Name] != old {
@@ -59,6 +59,7 @@ func (m *Manager) succeed(spec Spec) (*machine, error) {
 	}
 	spec.ProviderID = old.spec.ProviderID
 	mc := m.newMachine(spec, old.info.IP)
+	mc.device = old.device
 	m.add(mc)
 	return mc, nil
 }

@@ -70,3 +70,20 @@ func TestScriptsThatStopAndRemoveRKE2(t *testing.T) {
 		{"ls /run/cluster-api", "bootstrap-success.complete"},
 	})
 }
+
+func TestKillallFindsShimsOnlyByTheirResolvedPath(t *testing.T) {
+	m := newManager(t)
+	boot(t, m, "m1", userData)
+	// With the brackets, grep does not find itself.
+	const pods = `grep -lszx '5432[1]' /proc/[0-9]*/cmdline | wc -l`
+	shell(t, m, "m1", `mkdir -p /var/disk/data/v1/bin && ln -s /var/disk /var/link && cd /var/disk/data/v1/bin &&
+		printf '#!/bin/sh\nsleep 54321\nexit\n' >containerd-shim-runc-v2 && chmod +x containerd-shim-runc-v2 &&
+		{ setsid "$PWD/containerd-shim-runc-v2" >/dev/null 2>&1 & }`)
+	count := func() string { return shell(t, m, "m1", pods) }
+	g := NewWithT(t)
+	g.Eventually(count, deadline).Should(Equal("1"))
+	shell(t, m, "m1", "RKE2_DATA_DIR=/var/link rke2-killall.sh")
+	g.Expect(count()).To(Equal("1"))
+	shell(t, m, "m1", "RKE2_DATA_DIR=/var/disk rke2-killall.sh")
+	g.Eventually(count, deadline).Should(Equal("0"))
+}

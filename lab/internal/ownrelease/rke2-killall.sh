@@ -15,14 +15,10 @@ family() {
 systemctl stop rke2-server.service
 systemctl stop rke2-agent.service
 
-# The lab's container runtime is the parent of all containers.
-for process in /proc/[0-9]*; do
-    case "$(tr '\0' ' ' 2>/dev/null <"${process}/cmdline")" in
-    "/run/lab/sbin/lab cri --socket /run/k3s/"*)
-        # shellcheck disable=SC2046 # one word for each process
-        kill -9 $(family "${process#/proc/}") 2>/dev/null
-        ;;
-    esac
+# As with RKE2, only the text of a command line identifies a shim. A link to the data directory finds none.
+grep -lszw -e "${data}/data/[^/]*/bin/containerd-shim" /proc/[0-9]*/cmdline | cut -d / -f 3 | while read -r shim; do
+    # shellcheck disable=SC2046 # one word for each process
+    kill -9 $(family "${shim}") 2>/dev/null
 done
 
 cut -d ' ' -f 2 /proc/self/mounts | grep -E '^(/run/k3s|/var/lib/kubelet/pods)' | sort -r | while read -r mounted; do

@@ -16,12 +16,11 @@ import (
 	"github.com/k3s-io/k3s/pkg/daemons/config"
 	"github.com/k3s-io/k3s/pkg/daemons/executor"
 	"github.com/k3s-io/k3s/pkg/signals"
+	"github.com/k3s-io/k3s/pkg/version"
 	"github.com/sirupsen/logrus"
 	"github.com/urfave/cli/v2"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"sigs.k8s.io/yaml"
-
-	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
 // node starts the components of a server or an agent when k3s asks for them. k3s works out the arguments and the order.
@@ -45,7 +44,7 @@ func (n *node) Bootstrap(ctx context.Context, config *config.Node, agent cmds.Ag
 	n.apiReady = n.awaitAPI(ctx)
 	n.etcdReady, n.runtimeReady = make(chan struct{}), make(chan struct{})
 	return errors.Join(os.MkdirAll(config.AgentConfig.PodManifests, 0o750),
-		n.link(paths.KubeBinary, "bin/kubectl"), n.link(kubeletLog, "agent/logs/kubelet.log"))
+		stageRuntime(n.data, version.Version), n.link(kubeletLog, "agent/logs/kubelet.log"))
 }
 
 // link makes a file available at RKE2's path in the data directory, where users' commands look for the file.

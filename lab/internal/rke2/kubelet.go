@@ -41,9 +41,9 @@ func (n *node) CRI(ctx context.Context, config *config.Node) error {
 	if err := os.MkdirAll(filepath.Dir(runtimeSocket), 0o755); err != nil {
 		return err
 	}
-	args := []string{"cri", "--socket", runtimeSocket, "--node-ip", config.AgentConfig.NodeIP, "--state", filepath.Join(n.data, "agent", "containers")}
+	args := []string{"--socket", runtimeSocket, "--node-ip", config.AgentConfig.NodeIP, "--state", filepath.Join(n.data, "agent", "containers")}
 	// Not bound to ctx: containers live on when the service stops, as with containerd.
-	cmd := exec.Command(paths.LabBinary, args...) //nolint:noctx // see above
+	cmd := exec.Command(filepath.Join(n.data, "bin", "containerd"), args...) //nolint:noctx // see above
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := start(cmd, "/var/log/cri.log"); err != nil {
 		return err

@@ -30,7 +30,7 @@ func (c *container) save() {
 	}
 	data, err := json.Marshal(record{Sandbox: c.pod, Status: c.status()})
 	if err == nil {
-		err = os.WriteFile(c.recordFile+".new", data, 0o600)
+		err = writeDurably(c.recordFile+".new", data)
 	}
 	if err == nil {
 		err = os.Rename(c.recordFile+".new", c.recordFile)
@@ -38,6 +38,16 @@ func (c *container) save() {
 	if err != nil {
 		c.log.Error("not recorded", "err", err)
 	}
+}
+
+// writeDurably syncs the file, as containerd does with its records.
+func writeDurably(path string, data []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	return errors.Join(err, file.Sync(), file.Close())
 }
 
 // forget removes the record of the container.

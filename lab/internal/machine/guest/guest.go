@@ -112,6 +112,8 @@ type Config struct {
 	ControlGroups []cgroup.Group `json:"controlGroups,omitempty"`
 	// Disk is the directory outside of the machine with the machine's data.
 	Disk string `json:"disk"`
+	// OnDevice is true if the data, except for the logs, are in a file system whose mount is the file descriptor 3.
+	OnDevice bool `json:"onDevice,omitempty"`
 	// Hidden is the run directory of the lab, which is empty in the machine.
 	Hidden string `json:"hidden"`
 	// LabBinary and KubeBinary are binaries outside of the machine. If KubeBinary is empty, the machine has no

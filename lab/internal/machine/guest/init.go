@@ -49,7 +49,11 @@ func prepare(config Config) error {
 		return fmt.Errorf("set hostname %s: %w", config.Instance.Hostname, err)
 	}
 	computerUnits := enabledUnits()
-	if err := mountAll(config); err != nil {
+	mount := mountAll
+	if config.OnDevice {
+		mount = mountOnDevice
+	}
+	if err := mount(config); err != nil {
 		return err
 	}
 	if err := replaceFile(computerUnitsFile, []byte(strings.Join(computerUnits, "\n"))); err != nil {
@@ -66,6 +70,11 @@ func prepare(config Config) error {
 	}
 	if config.Releases != "" {
 		if err := prepareForRelease(config.ControlGroups); err != nil {
+			return err
+		}
+	}
+	if config.OnDevice {
+		if err := syncImage(); err != nil {
 			return err
 		}
 	}

@@ -108,6 +108,9 @@ func (c *Cluster) DeleteMachine(ctx context.Context, m *clusterv1.Machine) {
 // Disturb causes a fault of a server's host, or ends the fault.
 func (c *Cluster) Disturb(ctx context.Context, m *clusterv1.Machine, fault control.Fault) {
 	Require(c.Run.Lab.Disturb(ctx, m.Spec.InfrastructureRef.Name, fault), string(fault), "the host of Machine", m.Name)
+	if fault == control.Kill && c.Run.Setup.PowerLosses {
+		c.Run.reportPowerLoss(ctx, m.Spec.InfrastructureRef.Name)
+	}
 }
 
 // WaitServersGone waits until none of the named servers exists.

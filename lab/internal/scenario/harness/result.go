@@ -29,6 +29,9 @@ type Result struct {
 	Departed int `json:"departed"`
 	// Memory is the peak of all processes' memory, in bytes.
 	Memory int64 `json:"memory"`
+	// PowerLossesLosingWrites have provably lost what was not synced, and PowerLossesKeepingWrites had no such disk.
+	PowerLossesLosingWrites  int `json:"powerLossesLosingWrites,omitempty"`
+	PowerLossesKeepingWrites int `json:"powerLossesKeepingWrites,omitempty"`
 	// Failures are the reasons why OK is false, a line each.
 	Failures []string `json:"failures,omitempty"`
 }
@@ -115,6 +118,9 @@ func Table(w io.Writer, results []Result) error {
 		return fmt.Errorf("write table: %w", err)
 	}
 	for _, r := range results {
+		if losses := r.powerLosses(); losses != "" {
+			_, _ = fmt.Fprintf(w, "%s: %s\n", r.Scenario, losses)
+		}
 		for _, f := range r.Failures {
 			_, _ = fmt.Fprintf(w, "FAIL  %s: %s\n", r.Scenario, f)
 		}

@@ -195,6 +195,9 @@ func (r *Run) report(out io.Writer, err error, s Scenario, tables bool, page str
 	_, _ = fmt.Fprintln(out)
 	timeline.FindingsText(out, r.Findings)
 	timeline.FiguresText(out, r.figures)
+	if losses := r.result.powerLosses(); losses != "" {
+		_, _ = fmt.Fprintln(out, losses)
+	}
 	if err != nil {
 		_, _ = fmt.Fprintf(out, "FAIL  %v\n", err)
 	}

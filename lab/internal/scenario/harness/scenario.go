@@ -13,6 +13,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/host"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/infra"
+	"github.com/drover-project/drover/lab/internal/machine"
 	"github.com/drover-project/drover/lab/internal/management"
 	"github.com/drover-project/drover/lab/internal/scenario/repository"
 )
@@ -81,6 +82,8 @@ type Setup struct {
 	Metal3 bool
 	// InPlaceHooks lets Cluster API update workers through the runtime extension of the provider under test.
 	InPlaceHooks bool
+	// PowerLosses is for scenarios that boot a killed host again. With root, its disk loses what was not synced.
+	PowerLosses bool
 }
 
 // Lab is a running lab, as far as scenarios need one.
@@ -97,6 +100,8 @@ type Lab interface {
 	Exec(ctx context.Context, machine string, argv ...string) (output string, exitCode int, err error)
 	// WriteFile writes a file inside a machine.
 	WriteFile(ctx context.Context, machine, path string, content []byte) error
+	// Machines describes the machines that exist.
+	Machines(ctx context.Context) ([]machine.Info, error)
 	// MachineNames lists the machines that exist.
 	MachineNames(ctx context.Context) ([]string, error)
 	// Disturb kills, freezes or cuts off a machine, or ends that.

@@ -212,7 +212,8 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 	err = harness.Play(ctx, []harness.Scenario{{
 		Name: "soak", Purpose: purpose, WithoutModel: true,
 		Setup: harness.Setup{
-			Images: s.images, Provider: s.provider, ProviderLater: s.manager != "" || len(managerArgs(steps)) > 0, S3: contains(steps, "snapshot", "rotate"),
+			PowerLosses: true,
+			Images:      s.images, Provider: s.provider, ProviderLater: s.manager != "" || len(managerArgs(steps)) > 0, S3: contains(steps, "snapshot", "rotate"),
 			InPlaceHooks: s.workers > 0 && contains(steps, "in-place"),
 		},
 		Play: func(ctx context.Context, r *harness.Run) {

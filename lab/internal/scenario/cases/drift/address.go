@@ -17,6 +17,7 @@ var NewAddress = harness.Scenario{
 		"etcd to the new address with its data.",
 	WithoutModel: true,
 	Plugin:       true,
+	Setup:        harness.Setup{PowerLosses: true},
 	Play:         playNewAddress,
 }
 
@@ -41,6 +42,7 @@ var NewAddressOfThree = harness.Scenario{
 	Purpose:      "One of three servers boots with another address. Its Machine is deleted as `explain` advises, and Drover replaces the server.",
 	WithoutModel: true,
 	Plugin:       true,
+	Setup:        harness.Setup{PowerLosses: true},
 	Play:         playNewAddressOfThree,
 }
 

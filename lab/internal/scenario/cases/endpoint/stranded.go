@@ -29,6 +29,7 @@ var WorkerStranded = harness.Scenario{
 	Purpose: "A worker that joined at the address of the only server is off while that server is replaced. Drover warns before and " +
 		"after, and the commands of the documentation bring the worker back.",
 	Pages: []string{"docs/operate/registration.md"},
+	Setup: harness.Setup{PowerLosses: true},
 	Play:  playWorkerStranded,
 }
 

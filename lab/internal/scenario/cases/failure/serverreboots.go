@@ -19,7 +19,8 @@ var ServerReboots = harness.Scenario{
 	Name: "server-reboots",
 	Purpose: "The host of an outdated server is off for three minutes during an upgrade. Drover does not replace the server " +
 		"meanwhile, and the upgrade completes.",
-	Play: playServerReboots,
+	Setup: harness.Setup{PowerLosses: true},
+	Play:  playServerReboots,
 }
 
 func playServerReboots(ctx context.Context, r *harness.Run) {

@@ -59,9 +59,10 @@ func playInPlaceBadFlag(ctx context.Context, r *harness.Run) {
 // PowerLoss is the scenario in-place-power-loss.
 var PowerLoss = harness.Scenario{
 	Name: "in-place-power-loss",
-	Purpose: "The only server loses power at four moments of a change in place, and during a bad change. Each boot has the whole " +
-		"previous state or the whole new state.",
-	Play: playInPlacePowerLoss,
+	Purpose: "The only server loses power at four moments of a change in place, just after its success, and during a bad change. " +
+		"Each boot has the whole previous state or the whole new state.",
+	Setup: harness.Setup{PowerLosses: true},
+	Play:  playInPlacePowerLoss,
 }
 
 func playInPlacePowerLoss(ctx context.Context, r *harness.Run) {
@@ -95,6 +96,7 @@ func playInPlacePowerLoss(ctx context.Context, r *harness.Run) {
 		c.Reach(ctx, to)
 		from = to
 	}
+	from = losePowerAfterSuccess(ctx, c, &server, from)
 	began = time.Now()
 	c.AskWithFlag(ctx, changes.HostState{Version: harness.NextRevision(from.Version), Setting: from.Setting + 1},
 		harness.Mistakes["apiserver"].Value, changes.ShortHealthSeconds)
@@ -103,6 +105,17 @@ func playInPlacePowerLoss(ctx context.Context, r *harness.Run) {
 	c.CheckWaits(ctx, "revert")
 	c.CheckNothingLeft(ctx)
 	c.End(ctx, "Power losses during changes in place")
+}
+
+// losePowerAfterSuccess returns the new state, which must be durable as soon as the host reports it.
+func losePowerAfterSuccess(ctx context.Context, c *changes.InPlace, m *clusterv1.Machine, from changes.HostState) changes.HostState {
+	to := changes.HostState{Version: harness.NextRevision(from.Version), Setting: from.Setting + 1}
+	c.Ask(ctx, to)
+	waitText(ctx, c, m, fmt.Sprintf("^%d$", to.Setting), harness.SettingFile)
+	waitText(ctx, c, m, "^Succeeded$", "/dev/null $(find /var/lib/rancher/drover -name switch.result -newer "+harness.SettingFile+")")
+	losePower(ctx, c, m, "when the host reports success", to)
+	c.Reach(ctx, to)
+	return to
 }
 
 // waitText waits for a pattern in files. The loop runs on the host, so that the power fails immediately afterwards.

@@ -28,7 +28,8 @@ var (
 	Certificates = rotationScenario("rotate-certificates", "Three servers and a worker get new certificates.",
 		threeServers, rotations.Certificates, whileStopped, nil)
 	// CertificatesSingle is the scenario rotate-certificates-single.
-	CertificatesSingle = rotationScenario("rotate-certificates-single", "The only server gets new certificates, also by certificatesExpiryDays.",
+	CertificatesSingle = rotationScenario("rotate-certificates-single",
+		"The only server gets new certificates, also by certificatesExpiryDays with a power loss just after the new keys.",
 		oneServer, rotations.Certificates, whileStopped, (*rotating).renewByExpiry)
 	// Keys is the scenario rotate-encryption-keys.
 	Keys = rotationScenario("rotate-encryption-keys", "Three servers get a new key for Secrets, which stay readable through every server.",
@@ -50,7 +51,7 @@ func rotationScenario(name, purpose string, s harness.Spec, subject rotations.Su
 		Name: name,
 		Purpose: purpose + " In a second rotation, Drover is killed after each write and a host loses power. Then a server is " +
 			"replaced, and the snapshot from before is restored.",
-		Setup:  harness.Setup{S3: true},
+		Setup:  harness.Setup{S3: true, PowerLosses: true},
 		Plugin: true,
 		Play: func(ctx context.Context, r *harness.Run) {
 			c := startRotating(ctx, r, s, subject)
@@ -72,7 +73,8 @@ func rotationScenario(name, purpose string, s harness.Spec, subject rotations.Su
 const certificateDays = 365
 
 // renewByExpiry makes the certificates of a server due by a user's date, and records that one restart renews them. The date
-// stays, and the new certificates expire within the same number of days. Neither must cause another renewal.
+// stays, and the new certificates expire within the same number of days. Neither must cause another renewal. The
+// power fails when RKE2 has written the new keys.
 func (c *rotating) renewByExpiry(ctx context.Context) {
 	before, began := c.look(ctx), time.Now()
 	days := func(n any) harness.Fields {
@@ -82,8 +84,11 @@ func (c *rotating) renewByExpiry(ctx context.Context) {
 	c.PatchPlane(ctx, changes.InPlaceMode(changes.Prefer))
 	c.PatchPlane(ctx, days(certificateDays))
 	server := &harness.Must(c.Servers(ctx))[0]
+	afterNewKeys := c.watchKeys(ctx, server)
 	c.Annotate(ctx, server, clusterv1.MachineCertificatesExpiryDateAnnotation, began.AddDate(0, 0, certificateDays).UTC().Format(time.RFC3339))
 	c.Run.WaitEvent(ctx, "a restart", timeline.Event{At: began, Kind: timeline.ChangeStep, Object: timeline.StepSwitch})
+	afterNewKeys()
+	c.losePower(ctx, server, "after RKE2 has written new keys")
 	end := c.firstEvent(ctx, func(e timeline.Event) bool { return e.At.After(began) && e.Begins(timeline.NoChange) })
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.Run.Figure(timeline.Took("renewal by certificatesExpiryDays", time.Since(began)))
@@ -166,7 +171,7 @@ var TokenAdopted = harness.Scenario{
 	Name: "rotate-token-adopted",
 	Purpose: "A cluster of CAPRKE2, whose worker has the token of the servers, gets a new token. The worker survives a reboot, " +
 		"and a new worker and a new server join.",
-	Setup:  harness.Setup{ProviderLater: true},
+	Setup:  harness.Setup{ProviderLater: true, PowerLosses: true},
 	Plugin: true,
 	Play:   playRotateTokenAdopted,
 }

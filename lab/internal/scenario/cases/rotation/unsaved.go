@@ -18,7 +18,7 @@ var KeysUnsaved = harness.Scenario{
 	Name: "rotate-encryption-keys-unsaved",
 	Purpose: "The only server loses power after RKE2 has changed its key file, and before the datastore has the change. RKE2 " +
 		"refuses to start, and Drover keeps the Machine. After the remedy of the manual, the rotation ends and no Secret is lost.",
-	Setup: harness.Setup{S3: true},
+	Setup: harness.Setup{S3: true, PowerLosses: true},
 	Play:  playKeysUnsaved,
 }
 

@@ -11,8 +11,11 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// keptData exists from the moment at which a host has no data of etcd.
-const keptData = "/var/lib/rancher/rke2/server/db/drover-kept-*/etcd"
+const (
+	database = "/var/lib/rancher/rke2/server/db"
+	// keptData exists from the moment at which a host has no data of etcd.
+	keptData = database + "/drover-kept-*/etcd"
+)
 
 // startSingle creates a single server with a worker, and a MachineHealthCheck.
 func startSingle(ctx context.Context, r *harness.Run, s harness.Spec) (*changes.InPlace, *clusterv1.Machine) {

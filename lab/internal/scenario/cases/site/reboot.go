@@ -19,6 +19,7 @@ var RebootThree = harness.Scenario{
 	Name: "reboot-three",
 	Purpose: "Three servers and a worker reboot in order, while Drover is killed after each step. One host stays off: the rollout " +
 		"stops, and the MachineHealthCheck replaces nothing. Each host boots once.",
+	Setup:  harness.Setup{PowerLosses: true},
 	Plugin: true,
 	Play:   playRebootThree,
 }
@@ -52,6 +53,7 @@ var RebootSingle = harness.Scenario{
 	Name: "reboot-single",
 	Purpose: "The only server and its worker reboot, while Drover is killed after each step. For a second request, the server loses " +
 		"power before its reboot. Each host boots once for each request, also if its Machine forgets the reboot.",
+	Setup:     harness.Setup{PowerLosses: true},
 	Plugin:    true,
 	OneServer: true,
 	Play:      playRebootSingle,
@@ -98,11 +100,11 @@ type bootCounter struct {
 const countingUnit = `cat >/etc/systemd/system/count-boots.service <<'UNIT'
 [Service]
 Type=oneshot
-ExecStart=/bin/sh -c "date -u -Ins >>/var/boots"
+ExecStart=/bin/sh -c "date -u -Ins >>/var/log/boots"
 [Install]
 WantedBy=multi-user.target
 UNIT
-: >/var/boots && systemctl enable count-boots.service`
+: >/var/log/boots && sync /etc/systemd/system/count-boots.service && systemctl enable count-boots.service`
 
 func countBoots(ctx context.Context, c *changes.InPlace) *bootCounter {
 	b := &bootCounter{InPlace: c, all: slices.Concat(harness.Must(c.Servers(ctx)), c.Workers(ctx)), identities: harness.Must(c.MachineIdentities(ctx))}
@@ -144,7 +146,7 @@ func (b *bootCounter) await(ctx context.Context) {
 func (b *bootCounter) check(ctx context.Context, want int) {
 	var latest []string
 	for i, m := range b.all {
-		boots := strings.Fields(onHost(ctx, b.InPlace, &b.all[i], "cat /var/boots"))
+		boots := strings.Fields(onHost(ctx, b.InPlace, &b.all[i], "cat /var/log/boots"))
 		// The power can fail just after the boot has begun. The scenario itself has then caused the next boot.
 		if m.Name == b.cut && len(boots) > 1 && harness.Must(time.Parse(time.RFC3339, boots[0])).Before(b.cutAt) {
 			boots = boots[1:]

@@ -24,6 +24,7 @@ var RestoreLocal = harness.Scenario{
 	Name: "restore-local",
 	Purpose: "The only server has no bucket. Its snapshots are listed, and a damaged one is refused. A restore that does not become " +
 		"healthy goes back to the present data. Restores succeed while Drover is killed after each step, and with a power loss.",
+	Setup:     harness.Setup{PowerLosses: true},
 	Plugin:    true,
 	OneServer: true,
 	Play:      playRestoreLocal,

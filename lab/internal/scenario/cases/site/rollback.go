@@ -23,7 +23,8 @@ import (
 var MinorRollsBack = harness.Scenario{
 	Name: "minor-rolls-back",
 	Purpose: "A minor upgrade of the only server fails twice, and the host goes back to its release and its snapshot: without a " +
-		"manager, and with a power loss in the middle. The status names the lost writes, the worker works, and the spec is set back.",
+		"manager, and with power losses before and during the reset. The status names the lost writes, the worker works, and the spec is set back.",
+	Setup:        harness.Setup{PowerLosses: true},
 	MinorUpgrade: true,
 	OneServer:    true,
 	Play:         playMinorRollsBack,
@@ -41,16 +42,23 @@ type rollback struct {
 	lost   restores.Losses
 }
 
-func playMinorRollsBack(ctx context.Context, r *harness.Run) {
+// startRollback creates a single server with restoreOnFailure, and writes the marker that must survive.
+func startRollback(ctx context.Context, r *harness.Run, s harness.Spec) *rollback {
 	c := &rollback{Upgrade: harness.Upgrade{From: harness.VersionOld, To: harness.VersionMinor}}
 	if harness.Published {
 		c.Upgrade = harness.MinorUpgrade
 	}
-	c.InPlace, c.server = startSingle(ctx, r, harness.Spec{Name: "back", Version: c.From, InPlace: changes.RequireInPlace, Files: []any{earlyCompaction}})
+	s.Version, s.InPlace, s.Files = c.From, changes.RequireInPlace, []any{earlyCompaction}
+	c.InPlace, c.server = startSingle(ctx, r, s)
 	c.Clients.Unexpected = func(w probe.Write) bool { return c.lost.Contain(w.At) }
 	c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{"inPlace": harness.Fields{"restoreOnFailure": true}}})
 	c.ProvidePublished(ctx, c.To)
 	harness.Require(restores.WriteMarker(ctx, c.Cluster, "before"))
+	return c
+}
+
+func playMinorRollsBack(ctx context.Context, r *harness.Run) {
+	c := startRollback(ctx, r, harness.Spec{Name: "back"})
 	pods := c.RunWorkerPods(ctx)
 
 	c.fail(ctx, "without a manager", func() {
@@ -59,8 +67,13 @@ func playMinorRollsBack(ctx context.Context, r *harness.Run) {
 		harness.Require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the manager")
 	})
 	c.CheckWorkerPods(ctx, pods)
-	c.fail(ctx, "with a power loss", func() {
+	c.fail(ctx, "with power losses", func() {
 		loopOnHost(ctx, c.InPlace, c.server, "test $(ls -d "+keptData+" | wc -l) = 2")
+		powerOff(ctx, c.InPlace, c.server)
+		powerOn(ctx, c.InPlace, c.server)
+		c.WaitOnHost(ctx, c.server, "the boot", "true")
+		// The reset has written the data and the keys by then, and has not ended.
+		loopOnHost(ctx, c.InPlace, c.server, "test -e "+database+"/reset-flag")
 		powerOff(ctx, c.InPlace, c.server)
 		powerOn(ctx, c.InPlace, c.server)
 	})
@@ -68,22 +81,32 @@ func playMinorRollsBack(ctx context.Context, r *harness.Run) {
 	state := changes.HostState{Version: c.To}
 	c.Ask(ctx, state)
 	c.Reach(ctx, state)
-	left := onHost(ctx, c.InPlace, c.server, "ls /var/lib/rancher/rke2/server/db")
+	left := onHost(ctx, c.InPlace, c.server, "ls "+database)
 	r.Check("host", "keeps no data of the failures after a good upgrade", !strings.Contains(left, "drover-"), "%s", harness.OneLine(left))
 	c.CheckNothingLeft(ctx)
 	c.End(ctx, "A minor upgrade rolls itself back")
 }
 
-// fail upgrades with a scheduler that crashes, so that the new release takes writes. Then it sets the spec back.
 func (c *rollback) fail(ctx context.Context, how string, disturb func()) {
-	r, began, old := c.Run, time.Now(), changes.HostState{Version: c.From}
-	r.Note("setting version %s with a bad flag", c.To)
+	began := time.Now()
+	c.askBadUpgrade(ctx)
+	c.followRollback(ctx, how, began, disturb)
+}
+
+// askBadUpgrade upgrades with a scheduler that crashes, so that the new release takes writes.
+func (c *rollback) askBadUpgrade(ctx context.Context) {
+	c.Run.Note("setting version %s with a bad flag", c.To)
 	c.Members.AllowReset(true)
 	spec := harness.HealthTimeout(c.healthSeconds())
 	spec["version"] = c.To
 	harness.Mistakes["scheduler"].AddTo(spec)
 	c.PatchPlane(ctx, spec)
-	r.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
+	c.Run.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
+}
+
+// followRollback records that the host goes back to its release and its data. Then it sets the spec back.
+func (c *rollback) followRollback(ctx context.Context, how string, began time.Time, disturb func()) {
+	r, old := c.Run, changes.HostState{Version: c.From}
 	c.WaitNone(ctx, "a write under the new release", func(ctx context.Context) []string {
 		node := &corev1.Node{}
 		harness.Require(c.Workload.Get(ctx, client.ObjectKey{Name: c.server.Status.NodeRef.Name}, node))
@@ -103,7 +126,7 @@ func (c *rollback) fail(ctx context.Context, how string, disturb func()) {
 	restores.CheckKept(ctx, c.Cluster, "data "+how)
 
 	r.Note("setting the spec back")
-	spec = harness.HealthTimeout(nil)
+	spec := harness.HealthTimeout(nil)
 	spec["version"] = c.From
 	spec["serverConfig"] = harness.Fields{"kubeScheduler": nil}
 	c.PatchPlane(ctx, spec)
