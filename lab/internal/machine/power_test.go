@@ -38,11 +38,12 @@ func loopDevices(m *Manager) (images []string) {
 func TestAPowerLossLosesWhatWasNotSynced(t *testing.T) {
 	g, m := NewWithT(t), newLosingManager(t)
 	boot(t, m, "m1", countingData)
-	// A later machine must not keep the disk of the first one mounted.
+	// Another machine must neither keep the disk of the first one mounted, nor sync it.
 	boot(t, m, "m2", "")
 	// A plain sync on the computer can save the files.
 	g.Eventually(func() string {
 		shell(t, m, "m1", "rm -f /etc/lost /var/lost; for f in /etc/synced /var/synced /etc/lost /var/lost /var/log/mine; do echo data >$f; done; sync /etc/synced /var/synced")
+		shell(t, m, "m2", "sync")
 		g.Expect(m.Kill("m1")).To(Succeed())
 		info, _ := m.Get("m1")
 		g.Expect(info.PowerLoss.Proven).To(BeTrue())

@@ -50,12 +50,17 @@ func writeIdentity(instance Instance) error {
 // usualDir comes first in the usual PATH, which containers and scripts set by themselves.
 const usualDir = "/usr/local/sbin"
 
+// ownSync keeps a plain sync from reaching the disks of other machines. A script starts faster than the lab's binary.
+const ownSync = "#!/bin/sh\n[ $# -gt 0 ] || set -- -f /\nPATH=/usr/bin:/bin exec sync \"$@\"\n"
+
 func linkCommands() error {
 	errs := []error{os.MkdirAll(usualDir, 0o755), os.Symlink(paths.KubeBinary, paths.RKE2Program), os.Symlink(paths.KubeBinary, paths.KubeletProgram)}
 	for _, name := range commands {
 		usual := filepath.Join(usualDir, name)
 		errs = append(errs, os.Symlink(paths.LabBinary, filepath.Join(paths.AppletDir, name)), os.RemoveAll(usual), os.Symlink(paths.LabBinary, usual))
 	}
+	script, usual := filepath.Join(paths.AppletDir, "sync"), filepath.Join(usualDir, "sync")
+	errs = append(errs, os.WriteFile(script, []byte(ownSync), 0o755), os.RemoveAll(usual), os.Symlink(script, usual))
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("install commands: %w", err)
 	}

@@ -42,7 +42,9 @@ func describeLoss(loss machine.PowerLoss) string {
 	for file := range strings.Lines(loss.Files) {
 		names = append(names, path.Base(strings.TrimSpace(file)))
 	}
-	return strings.TrimSpace(fmt.Sprintf("the data of the control file and of %d other files %s", len(names), Some(names)))
+	count := len(names)
+	slices.Sort(names)
+	return strings.TrimSpace(fmt.Sprintf("the data of the control file and of %d other files %s", count, Some(slices.Compact(names))))
 }
 
 // powerLosses says whether the power losses of a scenario have lost data, "" if there were none.
