@@ -42,7 +42,7 @@ func TestAPowerLossLosesWhatWasNotSynced(t *testing.T) {
 	boot(t, m, "m2", "")
 	// A plain sync on the computer can save the files.
 	g.Eventually(func() string {
-		shell(t, m, "m1", "rm -f /etc/lost /var/lost; for f in /etc/synced /var/synced /etc/lost /var/lost /var/log/mine; do echo data >$f; done; sync /etc/synced /var/synced")
+		shell(t, m, "m1", "rm -f /etc/lost /var/lost; for f in /etc/synced /var/synced /etc/lost /var/lost /var/log/mine; do echo $f >$f; done; sync /etc/synced /var/synced")
 		shell(t, m, "m2", "sync")
 		g.Expect(m.Kill("m1")).To(Succeed())
 		info, _ := m.Get("m1")
@@ -51,7 +51,7 @@ func TestAPowerLossLosesWhatWasNotSynced(t *testing.T) {
 		return info.PowerLoss.Files
 	}).WithTimeout(10 * deadline).Should(And(ContainSubstring("etc/upper/lost"), ContainSubstring("var/lost")))
 	expect(t, m, "m1", [][2]string{
-		{"cat /etc/synced /var/synced /var/log/mine", "data\ndata\ndata"},
+		{"cat /etc/synced /var/synced /var/log/mine", "/etc/synced\n/var/synced\n/var/log/mine"},
 		{"stat -c %s /etc/lost /var/lost", "0\n0"},
 		{"grep -c runcmd /var/lib/cloud/instance/user-data.txt", "1"},
 	})
@@ -65,11 +65,11 @@ func TestAPowerLossLosesWhatWasNotSynced(t *testing.T) {
 func TestAnOrderlyEndLosesNothing(t *testing.T) {
 	g, m := NewWithT(t), newLosingManager(t)
 	boot(t, m, "m1", "")
-	shell(t, m, "m1", "echo data >/var/mine; echo data >/etc/mine; (sleep 1; systemctl reboot) >/dev/null 2>&1 &")
+	shell(t, m, "m1", "echo data >/var/mine; echo setting >/etc/mine; (sleep 1; systemctl reboot) >/dev/null 2>&1 &")
 	await(t, m, "m1", func(i Info) bool { return i.Reason == Reboots })
 	g.Expect(m.Kill("m1")).To(Succeed())
 	bootAgain(t, m, "m1")
-	expect(t, m, "m1", [][2]string{{"cat /var/mine /etc/mine", "data\ndata"}})
+	expect(t, m, "m1", [][2]string{{"cat /var/mine /etc/mine", "data\nsetting"}})
 
 	reprovision(t, m, "m1", countingData, KeepDisk)
 	expect(t, m, "m1", [][2]string{{"cat /var/mine /root/runs", "data\nran"}})

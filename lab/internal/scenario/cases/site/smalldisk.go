@@ -39,8 +39,10 @@ var askedSpace = regexp.MustCompile(`less than (\d+) MiB of free space`)
 func playRollbackOnSmallDisk(ctx context.Context, r *harness.Run) {
 	// A tmpfs needs no root, and can get any size while etcd runs.
 	mount := "mkdir -p " + database + " && mount -t tmpfs -o size=2g,mode=0700 etcd " + database
-	c := startRollback(ctx, r, harness.Spec{Name: "small", Commands: []any{mount}})
+	// A scheduled snapshot would take the space that the scenario leaves.
+	c := startRollback(ctx, r, harness.Spec{Name: "small", Commands: []any{mount}, BackupConfig: harness.Fields{"disableAutomaticSnapshots": true}})
 	c.addBallast(ctx)
+	r.Note("leaving %d MiB free on the disk of etcd, and later what Drover asks for", tooLittle)
 	c.leaveFree(ctx, tooLittle)
 	files := "cd " + database + " && find . -maxdepth 2 -type f ! -path './etcd/*' -o -maxdepth 1 -name 'drover-*'"
 	before, began := onHost(ctx, c.InPlace, c.server, files), time.Now()
@@ -62,8 +64,8 @@ func playRollbackOnSmallDisk(ctx context.Context, r *harness.Run) {
 		if hasStopped() {
 			return nil
 		}
-		// Drover asks for more if the database grows meanwhile.
-		if asked := c.askedSpace(ctx); asked > given {
+		// etcd can grow until Drover's next attempt.
+		if asked := c.askedSpace(ctx); asked > 0 {
 			c.leaveFree(ctx, asked)
 			given = asked
 		}
@@ -85,7 +87,6 @@ func (c *rollback) askedSpace(ctx context.Context) int {
 
 // leaveFree resizes the disk of etcd. One more MiB is for rounding.
 func (c *rollback) leaveFree(ctx context.Context, mib int) {
-	c.Run.Note("leaving %d MiB free on the disk of etcd", mib)
 	onHost(ctx, c.InPlace, c.server, fmt.Sprintf("mount -o remount,size=$(($(df -m --output=used %[1]s | tail -n 1) + %[2]d))m %[1]s", database, mib+1))
 }
 
