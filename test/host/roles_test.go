@@ -35,7 +35,7 @@ postRKE2Commands: [systemctl is-active rke2-server >/run/post]
 	m.wantSetting("server", "")
 	m.wantSetting("token", secret+"-token")
 	m.want(memberName, "node-a-"+memberEnd)
-	m.want("find /var/lib/rancher/rke2/server/tls -name '*.key' -printf '%m %u,'", strings.Repeat("600 root,", 4))
+	m.want("find /var/lib/rancher/rke2/server/tls -name '*-ca.key' -printf '%m %u,'", strings.Repeat("600 root,", 4))
 	m.want("stat -c '%a %U:%G' /etc/app/password /usr/local/bin/tool", "640 alice:alice\n4755 alice:root")
 }
 

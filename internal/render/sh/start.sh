@@ -10,10 +10,7 @@ bootstrap_attempt() {
 bootstrap_end=0
 bootstrap_retry 60 5 bootstrap_attempt || bootstrap_end=$?
 [ ! -e "$bootstrap_hook" ] || systemctl enable "$bootstrap_unit"
-[ "$bootstrap_end" = 0 ] || {
-    journalctl --unit "$bootstrap_unit" --lines 20 || true
-    exit "$bootstrap_end"
-}
+[ "$bootstrap_end" = 0 ] || { journalctl --unit "$bootstrap_unit" --lines 20 || true; exit "$bootstrap_end"; }
 bootstrap_unhook
 # "$@" are the files that record the success.
 for bootstrap_file; do
