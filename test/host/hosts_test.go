@@ -72,7 +72,7 @@ func TestABlockedChangeDownloadsNothing(t *testing.T) {
 		n.Write("/usr/local/sbin/curl", []byte("#!/bin/sh\ntouch /downloaded\nexec /usr/bin/curl \"$@\"\n"), 0o755)
 		n.Write(configPath+".d/mine.yaml", []byte("token: mine\n"), 0o600)
 	})
-	n.Run("touch /no-registry")
+	n.Run("touch /no-registry; find " + dataDir + " -name '*.crt' -delete")
 	for id, c := range map[string]struct {
 		change func(*hostchange.Change)
 		cause  string

@@ -120,7 +120,7 @@ func (r reporter) member(m model.Machine) metav1.Condition {
 func upToDate(m *clusterv1.Machine, seen model.Machine) metav1.Condition {
 	const kind = controlplanev1.MachineUpToDateCondition
 	reasons := slices.Clone(seen.Outdated)
-	if runs := versionOf(m); compareVersions(runs, m.Spec.Version) != 0 {
+	if runs := versionOf(m, seen); compareVersions(runs, m.Spec.Version) != 0 {
 		reasons = append(reasons, fmt.Sprintf("the node runs %s, the Machine's version is %s", runs, m.Spec.Version))
 	}
 	if len(reasons) == 0 {

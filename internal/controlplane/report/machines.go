@@ -36,7 +36,7 @@ func (r reporter) counters(status *controlplanev1.RKE2ControlPlaneStatus) {
 	status.Versions = versions(r.machines, r.provenVersionOf)
 	status.Version = ""
 	// Admission compares a lower spec.version with status.version, so a node counts as soon as its data may be newer.
-	if running := versions(r.machines, versionOf); len(running) > 0 {
+	if running := versions(r.machines, r.runningVersionOf); len(running) > 0 {
 		status.Version = running[0].Version
 	}
 }
@@ -47,7 +47,12 @@ func (r reporter) provenVersionOf(m *clusterv1.Machine) string {
 	if seen, _ := r.Observation.MachineByName(m.Name); seen.Restarting() {
 		return m.Spec.Version
 	}
-	return versionOf(m)
+	return r.runningVersionOf(m)
+}
+
+func (r reporter) runningVersionOf(m *clusterv1.Machine) string {
+	seen, _ := r.Observation.MachineByName(m.Name)
+	return versionOf(m, seen)
 }
 
 // maxVersions is the maximum number of versions in the schema and in Cluster
@@ -74,10 +79,13 @@ func versions(machines []*clusterv1.Machine, of func(*clusterv1.Machine) string)
 	return out
 }
 
-// versionOf returns the version that the node reports, or the version of the
-// spec if the node does not report a version.
-func versionOf(m *clusterv1.Machine) string {
-	if info := m.Status.NodeInfo; info != nil {
+// versionOf returns the release that the node reports, or else that of the spec. Cluster API's copy of the Node's status
+// stays out of date after a rollback, so it only tells builds of one version of Kubernetes apart.
+func versionOf(m *clusterv1.Machine, seen model.Machine) string {
+	if v, err := version.Parse(seen.Runs); err == nil {
+		return v.String()
+	}
+	if info := m.Status.NodeInfo; info != nil && version.SameKubernetes(info.KubeletVersion, m.Spec.Version) {
 		if v, err := version.Parse(info.KubeletVersion); err == nil {
 			return v.String()
 		}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -73,7 +74,7 @@ func TestUpToDate(t *testing.T) {
 		if c.kubelet != "" {
 			in.Machines[0].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: c.kubelet}
 		}
-		in.Observation.Machines[0].Outdated = c.outdated
+		in.Observation.Machines[0].Outdated, in.Observation.Machines[0].Runs = c.outdated, desired.OtherVersion(in.Machines[0], "")
 		got, ok := find(Make(in).MachineConditions["cp-a"], controlplanev1.MachineUpToDateCondition)
 		want := metav1.ConditionFalse
 		if c.want == "" {
@@ -91,9 +92,20 @@ func TestUpgradeLastsUntilTheRestartHasEnded(t *testing.T) {
 	for step, want := range map[model.ChangeStep]string{model.StepSwitch: previous, model.StepPrepare: next} {
 		in := healthy(1)
 		in.Machines[0].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: next}
+		in.Observation.Machines[0].Runs = next
 		in.Observation.Machines[0].Change = &model.Change{Step: step, State: model.ChangeRunning}
 		if status := Make(in).Status; len(status.Versions) != 1 || status.Versions[0].Version != want || status.Version != next {
 			t.Errorf("step %s: version %s, versions %v", step, status.Version, status.Versions)
 		}
+	}
+}
+
+// Admission lets the spec go back to status.version. After a rollback, Cluster API still has the Node of the failed release.
+func TestTheVersionIsThatOfTheNodeThatDroverHasRead(t *testing.T) {
+	in := healthy(1)
+	in.Machines[0].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: "v1.37.0+rke2r1"}
+	in.Observation.Machines[0].Runs = desired.OtherVersion(in.Machines[0], "v1.36.3+rke2r1")
+	if status := Make(in).Status; status.Version != "v1.36.3+rke2r1" || *status.UpToDateReplicas != 1 {
+		t.Errorf("version %s, %d up to date", status.Version, *status.UpToDateReplicas)
 	}
 }
