@@ -25,8 +25,8 @@ bootstrap_active=$(tail -n 1 directories)
 for bootstrap_at in "$(readlink -m "$bootstrap_active")" "$bootstrap_active"; do
     RKE2_DATA_DIR=$bootstrap_at rke2-killall.sh
 done
-# The pattern is the input. As an argument, grep would find itself.
-bootstrap_etcd_runs() { echo "--config-file=$bootstrap_active/server/db/etcd/config" | grep -sqzxFf - /proc/[0-9]*/cmdline; }
+# shellcheck disable=SC2062 # The pattern is the input. As an argument, grep would find itself.
+bootstrap_etcd_runs() { echo "--config-file=$bootstrap_active/server/db/etcd/config" | grep -sqzxFf - -- /proc/[0-9]*/cmdline; }
 for _ in 1 2 3 4 5 6 7 8 9; do ! bootstrap_etcd_runs || sleep 1; done
 ! bootstrap_etcd_runs || bootstrap_refuse 'rke2-killall.sh has not stopped etcd'
 # kube-vip leaves the virtual address when it is killed.

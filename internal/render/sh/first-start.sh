@@ -14,7 +14,7 @@ elif [ ! -e "$bootstrap_dir/.starting" ]; then
     systemctl stop "$bootstrap_unit" || true
     RKE2_DATA_DIR=$(readlink -m "$bootstrap_data") "$bootstrap_prefix/bin/rke2-killall.sh" || true
     (
-        cd "$bootstrap_data"
+        cd "$bootstrap_data" || exit
         # shellcheck disable=SC2046 # The lines are patterns.
         rm -rf $(cat "$bootstrap_starting")
         find server/tls/ server/cred/ agent/*.* agent/pod-manifests/ /etc/rancher/node/ -type f -size 0 -delete 2>/dev/null || true

@@ -107,7 +107,7 @@ discard() {
         if [ -f "$item" ] && entry "$item"; then rm -f "$new" "$old" "$spare" || true; fi
     done
     # Without the journal, nothing would remove a file that a power loss brings back.
-    sed -sn 2p journal/* 2>/dev/null | sort -u | while IFS= read -r folder; do [ ! -d "$folder" ] || sync "$folder" || true; done
+    sed -sn 2p journal/* 2>/dev/null | sort -u | while IFS= read -r touched; do [ ! -d "$touched" ] || sync "$touched" || true; done
     rm -rf journal
 }
 
