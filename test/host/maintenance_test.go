@@ -18,6 +18,8 @@ const (
 	dataDir  = "/var/lib/rancher/rke2"
 	snapshot = dataDir + "/server/db/snapshots/earlier-1"
 	newToken = secret + "-new"
+	// ownFile is a file of the user that RKE2 can't write again.
+	ownFile = dataDir + "/server/tls/mine.pem"
 )
 
 // layout is how an administrator has built the disks of a host.
@@ -175,7 +177,7 @@ func (m maintenance) newNode(t *testing.T, l layout, setUp func(*node)) *node {
 		}
 	})
 	if !m.worker {
-		n.Run("etcdctl value present")
+		n.Run("etcdctl value present; echo mine >" + ownFile)
 	}
 	n.Run(m.before + "\n: >/cluster/served; sync")
 	return n
@@ -217,7 +219,7 @@ func (m maintenance) wantOutcome(n *node) {
 	n.awaitRKE2()
 	n.want("rke2 --version | head -n 1", "rke2 version "+m.release+" (stand-in)")
 	if !m.worker {
-		n.want("etcdctl get", m.data)
+		n.want("etcdctl get; cat "+ownFile, m.data+"\nmine")
 		n.want(`awk '$1 == "empty" || $2 > $3' /cluster/served`, "")
 	}
 	n.want(m.check, "")

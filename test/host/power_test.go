@@ -74,10 +74,12 @@ func TestPowerCutAtEachInstant(t *testing.T) {
 	}
 }
 
-// cutsOf does some work, and returns a cut for each instant that counts, and one for the end.
+const theEnd = "the end"
+
+// cutsOf does some work, and returns a cut for each instant that counts, and two for the end.
 func cutsOf(h *Host, commits Journals, counts func(Instant) bool, work func()) (cuts []Cut) {
 	h.t.Helper()
-	take := func(name string) error {
+	take := func(name string, commits Journals) error {
 		cut, err := h.Cut(name, commits)
 		cuts = append(cuts, cut)
 		return err
@@ -86,12 +88,13 @@ func cutsOf(h *Host, commits Journals, counts func(Instant) bool, work func()) (
 		if !counts(at) {
 			return nil
 		}
-		return take(fmt.Sprintf("%s: %.60s", at.Phase, strings.ReplaceAll(at.What, stateDir, "")))
+		return take(fmt.Sprintf("%s: %.60s", at.Phase, strings.ReplaceAll(at.What, stateDir, "")), commits)
 	})
 	defer stop()
 	work()
 	stop()
-	must(h.t, take("the end"))
+	must(h.t, take(theEnd+" without a commit", func(Disk) bool { return false }))
+	must(h.t, take(theEnd, commits))
 	return cuts
 }
 
@@ -114,6 +117,7 @@ func (m maintenance) nodeAfter(t *testing.T, cut Cut) *node {
 	if m.worker {
 		n.role = render.Worker
 	}
+	n.Write("/usr/local/sbin/timeout", file(t, "timeout.sh"), 0o755)
 	n.Boot()
 	return n
 }
@@ -163,7 +167,9 @@ func lateSuccess() story {
 	}
 	return story{"late-success", record, func(t *testing.T, cut Cut) {
 		n := m.nodeAfter(t, cut)
-		n.do(nodetask.Read, "first", nodetask.Succeeded)
+		if !strings.HasPrefix(cut.Name, theEnd) {
+			n.do(nodetask.Read, "first", nodetask.Succeeded)
+		}
 		m.wantOutcome(n)
 	}}
 }
@@ -236,7 +242,7 @@ func cleanup() story {
 		m := &machine{Host: After(t, cut), role: render.FirstServer}
 		m.Boot()
 		m.Await("[ -e /run/cloud-init/result.json ]")
-		if cut.Name != "the end" {
+		if !strings.HasPrefix(cut.Name, theEnd) {
 			m.cleanUp(readSSHTemplate(t, "own"))
 		}
 		m.want("cat /etc/rancher/rke2-bootstrap/used", "cleaned")
