@@ -63,7 +63,8 @@ func (v *view) withDrift(w model.Wait, m *model.Machine) model.Wait {
 
 // awaitsMirror reports whether only a refused mirror pod keeps a restart from ending.
 func awaitsMirror(m *model.Machine) bool {
-	return changeIs(m, model.StepSwitch, model.ChangeSucceeded) && m.MirrorRefusal != "" && !m.HasUnhealthyComponent()
+	hasEnded := changeIs(m, model.StepSwitch, model.ChangeSucceeded) || changeIs(m, model.StepSwitch, model.ChangeReverted)
+	return hasEnded && m.MirrorRefusal != "" && !m.HasUnhealthyComponent()
 }
 
 // withMirrorRefusal names the policy that hides the health of a server. A new server would meet the same policy.
@@ -72,7 +73,8 @@ func (v *view) withMirrorRefusal(w model.Wait, m *model.Machine) model.Wait {
 	if i < 0 && w.Cause != model.CauseUnreachable {
 		return w
 	}
-	isAboutHealth := i >= 0 && (w.Cause == model.CauseUnhealthy || awaitsMirror(m))
+	awaitsHealth := awaitsMirror(m) && m.Change.State == model.ChangeSucceeded
+	isAboutHealth := i >= 0 && (w.Cause == model.CauseUnhealthy || awaitsHealth)
 	if !isAboutHealth || v.ProblemOf(m) != model.ComponentNotHealthy { // the reason of the component is the refusal
 		w.Message += "; " + m.MirrorRefusal
 	}

@@ -41,12 +41,14 @@ func TestRefusedMirrorPodCostsNoServer(t *testing.T) {
 		m.MirrorRefusal = cause
 		m.Components = map[string]model.Fact[bool]{"kube-scheduler": {Reason: cause}}
 	})
+	apiHidden := machine(1, func(m *model.Machine) { m.Components["kube-apiserver"] = model.Fact[bool]{Reason: cause} })
 	unreachable := func(s *model.Observation) { s.Etcd.Members.Value[0].Answers = model.Fact[bool]{Reason: "no route"} }
 	superseded := machine(1, func(m *model.Machine) { m.Superseded = true })
 	for name, given := range map[string]model.Observation{
 		"before a rollout":     healthy(3, outdated(1), superseded, hidden),
 		"no route to etcd":     healthy(3, outdated(1), superseded, hidden, unreachable),
 		"after the restart":    inPlace(3, at(1, model.StepSwitch, model.ChangeSucceeded), hidden),
+		"after a revert":       inPlace(3, at(1, model.StepSwitch, model.ChangeReverted), hidden, apiHidden),
 		"long after a restart": inPlace(3, at(1, model.StepSwitch, model.ChangeSucceeded), overdue(1), hidden),
 	} {
 		expectCorrection(t, name, given, cause)

@@ -8,7 +8,7 @@ import (
 )
 
 const scriptHeader = `#!/bin/sh
-# Makes an RKE2 node. It can run again after a failure: see /run/cluster-api.
+# Makes an RKE2 node. Logs: /run/cluster-api
 `
 
 // script returns the POSIX shell script that turns the machine into a node, given the other files of the machine. The

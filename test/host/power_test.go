@@ -37,7 +37,8 @@ func together(t *testing.T, names []string, test func(*testing.T, int)) (tried, 
 			defer func() { <-hostsAtOnce }()
 			t.Run(fmt.Sprintf("%02d %s", i, strings.ReplaceAll(name, "/", "|")), func(t *testing.T) {
 				began.Add(1)
-				if test(t, i); !t.Failed() {
+				test(t, i)
+				if !t.Failed() {
 					ended.Add(1)
 				}
 			})

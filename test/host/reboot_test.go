@@ -45,6 +45,20 @@ func TestRebootDuringStart(t *testing.T) {
 	interrupted(t, "/hold-start", (*Host).Shutdown).wantJoined()
 }
 
+// cloud-init has created the directory of the hook, and has then been turned off.
+func TestRebootDuringStartWithoutCloudInit(t *testing.T) {
+	m := newMachine(t, render.JoiningServer)
+	m.Write("/hold-start", nil, 0o644)
+	m.seed(`preRKE2Commands: [rm /run/cloud-init/enabled, touch /etc/cloud/cloud-init.disabled]`)
+	m.Boot()
+	m.awaitHold()
+	m.Run("sync")
+	m.PowerOff()
+	m.Boot()
+	m.Run("rm /hold-start; systemctl is-enabled rke2-server")
+	m.awaitRKE2()
+}
+
 func TestScriptRunsByHandAfterReboot(t *testing.T) {
 	m := interrupted(t, "/hold-install", (*Host).PowerOff)
 	m.Run("test -e /run/installer.env") // the half installation did not count

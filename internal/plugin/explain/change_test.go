@@ -153,6 +153,16 @@ func TestDownForRestart(t *testing.T) {
 	}
 }
 
+func TestARenewalAfterARevertIsNoOutage(t *testing.T) {
+	in := onlyServerIsDown()
+	m := in.machine("cp-a")
+	m.Renewal, m.Change.Purpose, m.Change.AfterRevert = "certificates expire soon", model.ForRenewal, true
+	text, err := json.Marshal(explained(in))
+	if err != nil || !strings.Contains(string(text), "never_repeat_reverted_change") || !strings.Contains(string(text), "the only server restarts") {
+		t.Errorf("%s, %v", text, err)
+	}
+}
+
 func TestJSONOfChanges(t *testing.T) {
 	for name, wants := range map[string][]string{
 		"a server restarts": {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/quorum"
 )
 
@@ -28,6 +29,12 @@ type outage struct {
 	advice         advice
 }
 
+// renewsAfterRevert reports whether only the last wait, for a reverted change, needs the operator.
+func renewsAfterRevert(in Input) bool {
+	waits := in.Decision.Waits
+	return len(waits) > 1 && !waits[0].NeedsOperator && waits[len(waits)-1].Rule == plan.NeverRepeatRevertedChange
+}
+
 // outageOf returns the first outage that applies.
 func outageOf(in Input, state State) outage {
 	s := in.Observation
@@ -36,7 +43,7 @@ func outageOf(in Input, state State) outage {
 		return outage{}
 	}
 	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
-	case state == InProgress && downForRestart(s):
+	case (state == InProgress || renewsAfterRevert(in)) && downForRestart(s):
 		return outage{kind: notedOutage, doing: "the only server restarts"}
 	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
 		return blocking(quorum.LostMessage, model.RunbookQuorumLost, "Drover continues when more than half of the voters work",

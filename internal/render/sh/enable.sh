@@ -9,8 +9,8 @@ done
 sync
 systemctl daemon-reload
 # cloud-init may run the hook only after the enabled services have started, and a damaged RKE2 can start for ever. So
-# with a hook, start.sh enables the service.
-[ -e "$bootstrap_hook" ] || systemctl enable "$bootstrap_unit"
+# if cloud-init will run the hook, start.sh enables the service.
+[ -e "$bootstrap_hook" ] && [ -e /run/cloud-init/enabled ] || systemctl enable "$bootstrap_unit"
 bootstrap_step "start $bootstrap_unit"
 # bootstrap_end_if_stopped: steps in the background must not start a service that a cleanup has stopped. After a failed
 # start, the service is "activating", because systemd restarts the service.

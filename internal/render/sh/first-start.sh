@@ -17,6 +17,8 @@ elif [ ! -e "$bootstrap_dir/.starting" ]; then
         cd "$bootstrap_data" || exit
         # shellcheck disable=SC2046 # The lines are patterns.
         rm -rf $(cat "$bootstrap_starting")
+        # RKE2 imports no archive that this file lists.
+        truncate -cs 0 agent/images/.cache.json
         find server/tls/ server/cred/ agent/*.* agent/pod-manifests/ /etc/rancher/node/ -type f -size 0 -delete 2>/dev/null || true
         # RKE2 never starts with an etcd that it has founded, but to which it has not written its keys.
         [ -z "$bootstrap_founds" ] || grep -rqs /bootstrap/ server/db/etcd/member || [ $? != 1 ] || mv server/db/etcd/member "server/db/unused-$$"

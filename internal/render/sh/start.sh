@@ -7,10 +7,11 @@ bootstrap_attempt() {
     bootstrap_again=yes
     bootstrap_start
 }
-bootstrap_end=0
-bootstrap_retry 60 5 bootstrap_attempt || bootstrap_end=$?
-[ ! -e "$bootstrap_hook" ] || systemctl enable "$bootstrap_unit"
-[ "$bootstrap_end" = 0 ] || { journalctl --unit "$bootstrap_unit" --lines 20 || true; exit "$bootstrap_end"; }
+# After a failure, bootstrap_retry leaves the code of the last attempt.
+bootstrap_retry 60 5 bootstrap_attempt && bootstrap_code=0
+sync
+[ ! -e /run/cloud-init/enabled ] || systemctl enable "$bootstrap_unit"
+[ "$bootstrap_code" = 0 ] || { journalctl --unit "$bootstrap_unit" --lines 20 || true; exit "$bootstrap_code"; }
 bootstrap_unhook
 # "$@" are the files that record the success.
 for bootstrap_file; do

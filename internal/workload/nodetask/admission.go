@@ -120,13 +120,13 @@ func lacksRoom(node *corev1.Node, pod *corev1.Pod, others []corev1.Pod) error {
 	}
 	if most, known := node.Status.Allocatable[corev1.ResourcePods]; known && count > most.Value() {
 		return Refused{fmt.Sprintf("Node %s is full: the kubelet allows %d pods, and the task's pod would be one more. "+
-			"Remove a pod from the Node, or raise max-pods on the host", node.Name, most.Value())}
+			"Cordon the Node and remove a pod from it, or raise max-pods on the host", node.Name, most.Value())}
 	}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
 		request, sum := needed[name], total[name]
 		if most, known := node.Status.Allocatable[name]; known && !request.IsZero() && sum.Cmp(most) > 0 {
 			return Refused{fmt.Sprintf("Node %s is full: a LimitRange or a policy makes the task's pod request %s of %s, and the Node has less left. "+
-				"Remove a pod from the Node, or lower that request", node.Name, &request, name)}
+				"Cordon the Node and remove a pod from it, or lower that request", node.Name, &request, name)}
 		}
 	}
 	return nil
@@ -194,9 +194,7 @@ func TryMirrorPod(ctx context.Context, c client.Client, node *corev1.Node, compo
 			NodeName: node.Name, HostNetwork: true, PriorityClassName: "system-cluster-critical",
 			Containers: []corev1.Container{{
 				Name: component, Image: registry + repository + strings.ReplaceAll(node.Status.NodeInfo.KubeletVersion, "+", "-"),
-				Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{
-					corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
-				}},
+				Resources: corev1.ResourceRequirements{Requests: defaultRequests(component)},
 			}},
 		},
 	}
@@ -209,6 +207,20 @@ func TryMirrorPod(ctx context.Context, c client.Client, node *corev1.Node, compo
 		return "", err
 	}
 	return oneLine(err.Error()), nil
+}
+
+// defaultRequests returns what RKE2 requests for a component (rke2: pkg/podtemplate, config.go).
+func defaultRequests(component string) corev1.ResourceList {
+	cpu, memory := "100m", "128Mi"
+	switch component {
+	case workload.APIServer:
+		cpu, memory = "250m", "1024Mi"
+	case workload.ControllerManager:
+		cpu, memory = "200m", "256Mi"
+	case workload.Etcd:
+		cpu, memory = "200m", "512Mi"
+	}
+	return corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu), corev1.ResourceMemory: resource.MustParse(memory)}
 }
 
 // isWebhookFailure reports whether a dry run has failed as it does when a webhook does not respond.

@@ -140,3 +140,12 @@ func TestRepeatedSwitchBeginsOnlyWithTheClaim(t *testing.T) {
 		g.Expect(err == nil).To(Equal(c.wantsToBegin), name)
 	}
 }
+
+// A LimitRange whose default limit is below the request refuses the mirror pod.
+func TestTheMirrorPodRequestsWhatRKE2Does(t *testing.T) {
+	for component, want := range map[string]string{"kube-apiserver": "1Gi", "etcd": "512Mi", "kube-controller-manager": "256Mi", "kube-scheduler": "128Mi"} {
+		if got := defaultRequests(component)[corev1.ResourceMemory]; got.String() != want {
+			t.Errorf("%s: %s, want %s", component, &got, want)
+		}
+	}
+}

@@ -196,7 +196,7 @@ func TestAPodThatDoesNotRunHasNoResult(t *testing.T) {
 		{container(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}), Result{State: Running}},
 		{container(corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImageNeverPull"}}), Result{Pending, "does not start: ErrImageNeverPull"}},
 		{container(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "Blocked\n"}}), Result{Absent, "without a result: Blocked"}},
-		{corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfpods"}, Result{Absent, "is full: remove a pod from the Node"}},
+		{corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfpods"}, Result{Absent, "is full: cordon the Node, and remove a pod from it"}},
 	} {
 		if got := resultOf(Switch, &corev1.Pod{Status: c.status}); got.State != c.want.State || !strings.HasSuffix(got.Message, c.want.Message) {
 			t.Errorf("got %+v, want %+v", got, c.want)

@@ -135,7 +135,15 @@ func TestRollbackNamesTheLostWrites(t *testing.T) {
 	h.want("grep -ac migrated data/server/db/drover-kept-a/etcd/member/snap/db", "1")
 	h.want(dataFiles, "data/server/db/drover-kept-a\n"+onlyEtcd)
 
-	h.prepare("b", h.change(hostchange.Rotation{Certificates: true}), Succeeded)
+	h.write("/var/lib/rancher/drover/layers", "another boot\n")
+	h.prepare("renewal", h.change(certificates), Succeeded)
+	h.doSwitch(Succeeded)
+	h.want(dataFiles+"; cat var/lib/rancher/drover/layers", "data/server/db/drover-kept-a\n"+onlyEtcd+"\nanother boot")
+
+	h.run("rm var/lib/rancher/drover/layers")
+	c := h.change(hostchange.Rotation{})
+	c.Reversible, c.Settings = true, []hostchange.Setting{{Key: "node-label", List: true, New: []string{"a=1"}}}
+	h.prepare("b", c, Succeeded)
 	h.doSwitch(Succeeded)
 	h.want(dataFiles, onlyEtcd)
 }

@@ -80,7 +80,7 @@ func describe(pod *corev1.Pod, what, reason, message string) string {
 		text += " (admission has changed " + oneLine(fields[:min(len(fields), most)]) + ")"
 	}
 	if strings.HasPrefix(pod.Status.Reason, "OutOf") { // the kubelet's prefix for each resource that a Node lacks
-		text += ". Node " + pod.Spec.NodeName + " is full: remove a pod from the Node"
+		text += ". Node " + pod.Spec.NodeName + " is full: cordon the Node, and remove a pod from it"
 	}
 	return text
 }

@@ -201,7 +201,14 @@ end_success() {
     retire_images
 }
 
-remove_ways_back() { rm -rf "$dir"/../*/check "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added "$db"/drover-kept-*; }
+# remove_ways_back: a renewal or a reboot proves nothing about an earlier change, and may come without a person.
+remove_ways_back() {
+    if [ -e alone ] && [ ! -e snapshot ]; then
+        rm -rf "$dir/check" "$dir/former"
+    else
+        rm -rf "$dir"/../*/check "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added "$db"/drover-kept-*
+    fi
+}
 
 restart() {
     if [ -e reboot ]; then
@@ -233,7 +240,7 @@ check_change() {
 end_change() {
     end_success
     remove_ways_back
-    rm -f "$known_layers"
+    [ -e alone ] || rm -f "$known_layers"
     finish switch Succeeded "$(cat remarks)"
 }
 
