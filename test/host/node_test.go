@@ -187,7 +187,7 @@ func (n *node) wantChanged(prefix, to string) {
 // wantClean checks that the tasks have left no unit, no staged file and no secret.
 func (n *node) wantClean() {
 	n.t.Helper()
-	n.Await("! systemctl is-active drover-task")
+	n.Await("[ $(systemctl is-active drover-task) = inactive ] && ! systemctl list-jobs | grep drover-task")
 	n.want("systemctl is-enabled drover-task", "disabled")
 	n.want("find /etc /usr/local /opt /var/lib/rancher/ -name containerd -prune -o '(' -name '.drover-*' -o -name 'drover-hold*' -o -name drover-data.conf -o -name work -o -name trash ')' -print", "")
 	// After Failed, the way back needs the former files.

@@ -28,6 +28,8 @@ report() {
         wake
         for _ in 1 2 3 4 5; do [ -e "$dir/$1" ] || sleep 0.2; done
     done
+    # A power loss may have come when the unit was disabled, and had not removed the secrets yet.
+    [ "$1" != switch.result ] || [ ! -e "$dir/work/task.sh" ] || wake
     cat "$dir/$1" >&3
     exit 0
 }
