@@ -48,7 +48,9 @@ func serverOverSSH(t *testing.T, shell string, l dataLayout) ignitedMachine {
 
 func (m ignitedMachine) cleanUp(t *testing.T, before, arguments string) scriptResult {
 	t.Helper()
-	m.runs(t, before+"\nsh "+CleanupPath+" "+arguments)
+	// The script must not see the etcd of a lab on this computer.
+	const ownProcesses = "unshare --mount --propagation unchanged sh -c 'mkdir -p /run/proc && mount --bind /run/proc /proc && exec \"$@\"' - "
+	m.runs(t, before+"\n"+ownProcesses+"sh "+CleanupPath+" "+arguments)
 	got, _ := m.boot(t)
 	return got
 }
@@ -100,6 +102,19 @@ func TestCleanupFreesTheHostAndKeepsTheDataOfAServer(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestCleanupRefusesWhileEtcdRuns(t *testing.T) {
+	for name, shell := range shells(t) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := serverOverSSH(t, shell, defaultLayout)
+			got := m.cleanUp(t, "mkdir -p /run/proc/9; printf 'etcd\\0--config-file="+defaultDataDir+"/server/db/etcd/config\\0' >/run/proc/9/cmdline", ownCluster)
+			if got.code == 0 || !strings.Contains(got.output, "has not stopped etcd") || m.read(t, defaultDataDir+"/server/db/etcd/member") != "keys" {
+				t.Errorf("%+v", got)
+			}
+		})
 	}
 }
 

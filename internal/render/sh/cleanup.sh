@@ -25,12 +25,12 @@ bootstrap_active=$(tail -n 1 directories)
 for bootstrap_at in "$(readlink -m "$bootstrap_active")" "$bootstrap_active"; do
     RKE2_DATA_DIR=$bootstrap_at rke2-killall.sh
 done
+# kube-vip leaves the virtual address when it is killed.
+[ $# -lt 3 ] || ip address delete "$2/32" dev "$3"
 # shellcheck disable=SC2062 # The pattern is the input. As an argument, grep would find itself.
 bootstrap_etcd_runs() { echo "--config-file=$bootstrap_active/server/db/etcd/config" | grep -sqzxFf - -- /proc/[0-9]*/cmdline; }
 for _ in 1 2 3 4 5 6 7 8 9; do ! bootstrap_etcd_runs || sleep 1; done
 ! bootstrap_etcd_runs || bootstrap_refuse 'rke2-killall.sh has not stopped etcd'
-# kube-vip leaves the virtual address when it is killed.
-[ $# -lt 3 ] || ip address delete "$2/32" dev "$3"
 [ -s directories ] || bootstrap_refuse "$bootstrap_home/directories does not name the data directory"
 [ ! -e "$bootstrap_active/bin" ] || command -v rke2-uninstall.sh || bootstrap_refuse 'rke2-uninstall.sh is missing'
 

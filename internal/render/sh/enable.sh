@@ -10,6 +10,7 @@ sync
 systemctl daemon-reload
 # cloud-init may run the hook only after the enabled services have started, and a damaged RKE2 can start for ever. So
 # if cloud-init will run the hook, start.sh enables the service.
+# shellcheck disable=SC2015 # Both are conditions.
 [ -e "$bootstrap_hook" ] && [ -e /run/cloud-init/enabled ] || systemctl enable "$bootstrap_unit"
 bootstrap_step "start $bootstrap_unit"
 # bootstrap_end_if_stopped: steps in the background must not start a service that a cleanup has stopped. After a failed

@@ -105,8 +105,10 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	if s.Task == TaskPending {
 		out = add(out, TaskLost, n)
 	}
-	// A full Node or a policy keeps the result of a server that works from Drover.
-	if s.Record == Switching && !s.mayStop() && !s.Overdue {
+	// A full Node or a policy keeps the result of a server that works from Drover. That lasts far longer than a Node
+	// needs to become ready again. ChangeTimeout is for a server that does not work.
+	isBack := !s.mayStop() && !s.failsHealthCheck()
+	if s.Record == Switching && isBack && !s.Overdue {
 		out = add(out, ReadRefused, n)
 	}
 	mayEnd := s.Record.restarting() && s.Record != Switching
