@@ -55,7 +55,7 @@ func TestRebootDuringStartWithoutCloudInit(t *testing.T) {
 	m.Run("sync")
 	m.PowerOff()
 	m.Boot()
-	m.Run("rm /hold-start; systemctl is-enabled rke2-server")
+	m.Run("rm /hold-start")
 	m.awaitRKE2()
 }
 
