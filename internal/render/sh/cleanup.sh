@@ -22,7 +22,7 @@ done
 # RKE2 runs in the directory that was marked last.
 bootstrap_active=$(tail -n 1 directories)
 # The script finds pods by the path of their shim, in which newer releases of containerd resolve links.
-for bootstrap_at in "$(readlink -m "$bootstrap_active")" "$bootstrap_active"; do
+for bootstrap_at in "$(dirname "$(readlink -m "$bootstrap_active/data")")" "$bootstrap_active"; do
     RKE2_DATA_DIR=$bootstrap_at rke2-killall.sh
 done
 # kube-vip leaves the virtual address when it is killed.

@@ -35,6 +35,7 @@ bootstrap_fault() {
 }
 
 # bootstrap_unhook: the next boot neither runs the script (resume.sh) nor doubts what RKE2 has written (first-start.sh).
+# The link that enables the service may be on another disk than the hook.
 bootstrap_unhook() { sync && rm -f "$bootstrap_hook" "$bootstrap_script.starting" && sync; }
 
 # bootstrap_retry TIMES PAUSE COMMAND...: runs the command until it succeeds, pausing PAUSE seconds in between.

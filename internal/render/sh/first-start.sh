@@ -12,7 +12,7 @@ if [ ! -s "$bootstrap_starting" ]; then
     sync
 elif [ ! -e "$bootstrap_dir/.starting" ]; then
     systemctl stop "$bootstrap_unit" || true
-    RKE2_DATA_DIR=$(readlink -m "$bootstrap_data") "$bootstrap_prefix/bin/rke2-killall.sh" || true
+    RKE2_DATA_DIR=$(dirname "$(readlink -m "$bootstrap_data/data")") "$bootstrap_prefix/bin/rke2-killall.sh" || true
     (
         cd "$bootstrap_data" || exit
         # shellcheck disable=SC2046 # The lines are patterns.
