@@ -86,14 +86,18 @@ func (o Opener) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (
 		return nil, fmt.Errorf("snapshots on the host need the API of the cluster; without it, restore by hand (%soperate/without-bucket.md#restore-by-hand): %w", model.Manual, err)
 	}
 	client, err := o.Connector.Supervisor(ctx, s, m.Name)
-	d := &Disk{Machine: m.Name, Node: node.Name, Cluster: session.Workload}
+	d := &Disk{Machine: m.Name, Node: m.Status.NodeRef.Name, Cluster: session.Workload}
 	d.Supervisor, d.Former = inDirectories(client, node, directoryOf(cp, m))
 	return d, err
 }
 
 // inDirectories returns a client for the directory with which RKE2 runs, and one for that of the spec if they differ.
+// Without a Node, only that of the spec is known.
 func inDirectories(client supervisor.Client, node *corev1.Node, ofSpec string) (current, former Supervisor) {
 	client.SnapshotDirectory = ofSpec
+	if node == nil {
+		return client, nil
+	}
 	config, _ := render.Reported(node.Annotations)
 	reported := config.Value("etcd-snapshot-dir").Text
 	if reported == "" || path.Clean(reported) == path.Clean(ofSpec) {
