@@ -37,6 +37,8 @@ type node struct {
 	pods int
 	// podImage creates the root of the next pods, and podHost is the directory below which their host paths are.
 	podImage, podHost string
+	// script replaces the task.sh in the Secret of the next preparations, nil for none.
+	script []byte
 }
 
 // newNode returns a node with the release in a prefix. setUp runs before the boot.
@@ -101,6 +103,11 @@ func (n *node) start(task nodetask.Task) func() nodetask.Result {
 	must(n.t, nodetask.Start(ctx, c, task))
 	must(n.t, c.List(ctx, pods))
 	must(n.t, c.List(ctx, secrets))
+	for _, s := range secrets.Items {
+		if n.script != nil {
+			s.Data["task.tar.gz"] = withScript(n.t, s.Data["task.tar.gz"], n.script)
+		}
+	}
 	pod := &pods.Items[0]
 	n.pods++
 	root := fmt.Sprint("/run/pod-", n.pods)

@@ -3,6 +3,7 @@
 package host
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/drover-project/drover/internal/render"
@@ -107,4 +108,42 @@ func TestNothingOfATaskOutlivesAnUninstallation(t *testing.T) {
 	n.Run("systemctl stop drover-task; " + uninstaller + "; rm -r " + stateDir + " /cluster")
 	n.Run("INSTALL_RKE2_ARTIFACT_PATH=/srv/mirror/" + release + " sh /srv/mirror/install.sh; mkdir /etc/rancher/rke2; echo 'token: other' >" + configPath)
 	n.want("systemctl start rke2-server; systemctl is-active rke2-server", "active")
+}
+
+// The disk of cloud-init's hook commits its journal, and that of the link that enables the service does not.
+func TestAFirstBootWithTheHookOnAnotherDisk(t *testing.T) {
+	m := newMachine(t, render.Worker)
+	m.UseDisks(Disk{RootDisk, XFS}, Disk{"var", XFS})
+	m.Link("/var/lib/cloud/scripts", "../../../mnt/var")
+	m.seed("{}")
+	lacksHook := func(Instant) bool {
+		_, err := m.Try("systemctl is-enabled rke2-agent && [ ! -e " + hooks + " ]")
+		return err == nil
+	}
+	cuts := cutsOf(m.Host, linkedDisk.commits, lacksHook, func() {
+		m.Boot()
+		m.awaitBoot()
+	})
+	if strings.HasPrefix(cuts[0].Name, theEnd) {
+		t.Fatal("no instant follows the removal of the hook")
+	}
+	after := &machine{Host: After(t, cuts[0]), role: render.Worker}
+	after.Boot()
+	after.Await("[ -e /run/cloud-init/result.json ]")
+	after.want("systemctl is-enabled rke2-agent", "enabled")
+	after.awaitRKE2()
+}
+
+func TestACleanupStopsEtcdIfOnlyTheRuntimesAreLinked(t *testing.T) {
+	m, own := newMachine(t, render.FirstServer), readSSHTemplate(t, "own")
+	oneDisk.build(m.Host)
+	m.Write("/srv/programs/data/.keep", nil, 0o644)
+	m.Link(dataDir+"/data", "/srv/programs/data")
+	m.Write(uninstaller, file(t, "rke2-uninstall.sh"), 0o755)
+	m.owner, m.infrastructure = own.owner(), remoteMachine
+	m.bootstrap(`{}`)
+	m.Run("pgrep --full '/srv/programs/data/.*/containerd-shi[m]'")
+	m.cleanUp(own)
+	m.want("pgrep --full 'etcd --config-fil[e]'", "")
+	m.want("cat /etc/rancher/rke2-bootstrap/used", "cleaned")
 }
