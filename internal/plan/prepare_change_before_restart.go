@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -22,7 +23,7 @@ var prepareChangeBeforeRestart = Rule{
 	Next:           "the servers restart one after the other",
 	Options: []Option{
 		{text: "correct what the message names: Drover tries again after 2 minutes, and for a new release less often each time"},
-		{text: "correct the spec, or set the spec back: nothing has changed"},
+		{text: "correct the spec, or set the spec back: nothing has changed", applies: preparesNoRenewal},
 		useReplacement,
 	},
 	priority: essential,
@@ -40,7 +41,8 @@ var prepareChangeBeforeRestart = Rule{
 			case preparesTooLong(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			default:
-				waits = append(waits, v.changeWait(m, fmt.Sprintf("the host of Machine %s prepares the change%s", m.Name, hostSays(m)), "wait until the host has prepared the change"))
+				subject := c.Purpose.Traits().Subject
+				waits = append(waits, v.changeWait(m, fmt.Sprintf("the host of Machine %s prepares %s%s", m.Name, subject, hostSays(m)), "wait until the host has prepared "+subject))
 			}
 		}
 		if len(waits) == 0 {
@@ -51,12 +53,17 @@ var prepareChangeBeforeRestart = Rule{
 }
 
 func (v *view) notPrepared(m *model.Machine) model.Wait {
+	subject := m.Change.Purpose.Traits().Subject
 	if v.isBlocked(m) {
-		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
+		return forOperator(v.changeWait(m, fmt.Sprintf("%s can't be prepared on Machine %s, and no server restarts%s", subject, m.Name, hostSays(m)),
 			fmt.Sprintf("correct the cause: Drover tries again after %s", model.RetryAfter(m.Change.Retries))),
 			model.CauseFailing, model.RemedyCorrectBlocker, model.RemedyChangeSpec)
 	}
-	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not prepared the change within %s, and no server restarts%s", m.Name, SlowPrepare, hostSays(m)),
+	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not prepared %s within %s, and no server restarts%s", m.Name, subject, SlowPrepare, hostSays(m)),
 		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host ("+model.Manual+"operate/in-place-fails.md)"),
 		model.CauseOverdue, model.RemedyRepairServer)
+}
+
+func preparesNoRenewal(s *model.Observation) bool {
+	return !slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return hasRenewal(&m) })
 }

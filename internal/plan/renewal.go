@@ -72,6 +72,21 @@ func hasRenewal(m *model.Machine) bool {
 	return m.Change != nil && m.Change.Purpose == model.ForRenewal
 }
 
+// withoutStuckRenewals lets the other servers go first if a host does not prepare its renewal. Unlike a change, renewals
+// leave no servers that differ.
+func withoutStuckRenewals(servers []*model.Machine) []*model.Machine {
+	if slices.ContainsFunc(servers, func(m *model.Machine) bool { return !hasRenewal(m) }) {
+		return servers
+	}
+	others := slices.DeleteFunc(slices.Clone(servers), func(m *model.Machine) bool {
+		return m.Change.Step == model.StepPrepare && (m.Change.State == model.ChangeBlocked || isRefused(m) || preparesTooLong(m))
+	})
+	if len(others) == 0 {
+		return servers
+	}
+	return others
+}
+
 func (v *view) renewsInPlace() bool {
 	return v.ControlPlane.InPlace != model.InPlaceNever && v.problemOfAll() == ""
 }

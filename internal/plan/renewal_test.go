@@ -230,6 +230,25 @@ func TestARenewalAndTheChangeThatWaits(t *testing.T) {
 	}
 }
 
+func TestAHostThatDoesNotPrepareHoldsNoOtherRenewal(t *testing.T) {
+	prepared := renewalAt(2, model.StepPrepare, model.ChangeSucceeded)
+	blocked, running := renewalAt(3, model.StepPrepare, model.ChangeBlocked), renewalAt(3, model.StepPrepare, model.ChangeRunning)
+	refused := record(3, func(c *model.Change) { c.Refusal = "the Node is full" })
+	due := func(changes ...change) model.Observation {
+		return healthy(3, append([]change{mode(model.InPlacePrefer), expiring(3)}, changes...)...)
+	}
+	second := model.AnnounceRestart{Machine: "cp-2"}
+	run(t, []tcase{
+		{name: "blocked", given: due(expiring(2), prepared, blocked), action: second},
+		{name: "refused", given: due(expiring(2), prepared, running, refused), action: second},
+		{name: "slow", given: due(expiring(2), prepared, running, lasted(3, plan.SlowPrepare)), action: second},
+		{name: "a preparation is awaited", given: due(expiring(2), prepared, running), rule: plan.PrepareChangeBeforeRestart},
+		{name: "beside a change that waits", given: inPlace(3, topologyWaits, expiring(2), expiring(3), prepared, blocked), action: second},
+		{name: "a change needs all hosts", given: inPlace(3, expiring(3), blocked), rule: plan.PrepareChangeBeforeRestart},
+	})
+	mustSay(t, due(blocked), "the renewal of the certificates can't be prepared on Machine cp-3")
+}
+
 func TestAReplacementForARenewalCopiesTheExpiringServer(t *testing.T) {
 	lower, like2 := versions("v1.36.3+rke2r1", "v1.35.7+rke2r1"), model.CreateMachine{Purpose: model.Surge, Like: "cp-2"}
 	failedCheck := waitsOfAChange()["failed check"]

@@ -91,9 +91,9 @@ func (v *view) toChange() []*model.Machine {
 		return nil
 	}
 	unhealthyFirst := slices.ContainsFunc(v.staying, v.isRepairedByChange)
-	return slices.DeleteFunc(v.outdated(), func(m *model.Machine) bool {
+	return withoutStuckRenewals(slices.DeleteFunc(v.outdated(), func(m *model.Machine) bool {
 		return !v.changesInPlace(m) || (unhealthyFirst && !v.isRepairedByChange(m))
-	})
+	}))
 }
 
 // compareRestarts orders the servers that are changed in place. The leader is the last,

@@ -43,6 +43,7 @@ type Changer struct {
 
 	ages          ages
 	cancellations cancellations
+	turns         turns
 }
 
 // Subject is the Machine that is changed, with its objects. Each write replaces Machine or Config by the written object.

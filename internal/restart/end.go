@@ -23,6 +23,9 @@ import (
 // an interrupted End is repeated.
 func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) error {
 	r, _ := RecordOf(s.Machine)
+	if LostRecord(s.Machine) {
+		r = ChangeRecord{Reverted: r.revertedChange()}
+	}
 	if outcome == model.Applied && r.State == model.ChangeFailed {
 		// The server may have become healthy because an operator has just taken the server back.
 		if err := c.Follow(ctx, s); err != nil {
@@ -53,6 +56,7 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 			delete(m.Annotations, clusterv1.UpdateInProgressAnnotation)
 		}
 		delete(m.Annotations, controlplanev1.ChangeAnnotation)
+		delete(m.Annotations, controlplanev1.RevertedChangeAnnotation)
 		if outcome == model.Reverted {
 			r.at(model.StepEnded, model.ChangeReverted, r.Message).store(m)
 		} else if r.Reverted != nil {

@@ -56,8 +56,8 @@ type ChangeRecord struct {
 	// Generation is that of the control plane when a renewal was prepared.
 	Generation int64 `json:"generation,omitzero"`
 	// Reverted is the reverted change whose record a renewal has replaced, nil for none. Without it, the change would be
-	// tried again after the renewal.
-	Reverted *ChangeRecord `json:"reverted,omitzero"`
+	// tried again after the renewal. It has an annotation of its own, because an operator may remove that of the renewal.
+	Reverted *ChangeRecord `json:"-"`
 }
 
 // revertedChange returns the change of the spec that the host has reverted, nil for none.
@@ -70,12 +70,27 @@ func (r ChangeRecord) revertedChange() *ChangeRecord {
 
 // RecordOf returns the change of a Machine. The second result is false without a valid record.
 func RecordOf(m *clusterv1.Machine) (ChangeRecord, bool) {
-	var r ChangeRecord
-	text, ok := m.Annotations[controlplanev1.ChangeAnnotation]
-	if !ok || json.Unmarshal([]byte(text), &r) != nil || r.ID == "" {
+	r := recordIn(m, controlplanev1.ChangeAnnotation)
+	reverted := recordIn(m, controlplanev1.RevertedChangeAnnotation)
+	switch {
+	case r != nil:
+		r.Reverted = reverted
+		return *r, true
+	case reverted != nil:
+		return *reverted, true
+	default:
 		return ChangeRecord{}, false
 	}
-	return r, true
+}
+
+// recordIn returns the record in an annotation, nil without a valid one.
+func recordIn(m *clusterv1.Machine, annotation string) *ChangeRecord {
+	r := &ChangeRecord{}
+	text, ok := m.Annotations[annotation]
+	if !ok || json.Unmarshal([]byte(text), r) != nil || r.ID == "" {
+		return nil
+	}
+	return r
 }
 
 // Purpose returns what the change was prepared for.
@@ -126,8 +141,11 @@ func SkipsRemediation(m *clusterv1.Machine) bool {
 
 // LostRecord reports whether a Machine has the marks of a change whose record was removed or damaged.
 func LostRecord(m *clusterv1.Machine) bool {
-	_, recorded := RecordOf(m)
-	return !recorded && (SkipsRemediation(m) || m.Annotations[clusterv1.UpdateInProgressAnnotation] == ownMark)
+	if recordIn(m, controlplanev1.ChangeAnnotation) != nil {
+		return false
+	}
+	_, keepsRevert := m.Annotations[controlplanev1.RevertedChangeAnnotation]
+	return keepsRevert || SkipsRemediation(m) || m.Annotations[clusterv1.UpdateInProgressAnnotation] == ownMark
 }
 
 func healthTimeoutSeconds(cp *controlplanev1.RKE2ControlPlane) int {
@@ -160,11 +178,16 @@ func (r ChangeRecord) refused(message string) ChangeRecord {
 	return r.at(model.StepPrepare, model.ChangeBlocked, message)
 }
 
-// store sets the annotation.
+// store sets the annotations.
 func (r ChangeRecord) store(m *clusterv1.Machine) {
 	if before, _ := RecordOf(m); before.ID != r.ID || before.Step != r.Step || before.State != r.State {
 		r.Since = metav1.Now()
 	}
 	text, _ := json.Marshal(r) // every ChangeRecord can be marshaled
 	m.Annotations[controlplanev1.ChangeAnnotation] = string(text)
+	delete(m.Annotations, controlplanev1.RevertedChangeAnnotation)
+	if r.Reverted != nil {
+		text, _ = json.Marshal(r.Reverted)
+		m.Annotations[controlplanev1.RevertedChangeAnnotation] = string(text)
+	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/test/support/clustertest"
 )
 
@@ -297,22 +298,28 @@ func TestRenewalThatBecomesDueDuringAChangeComesAfterwards(t *testing.T) {
 	w.g.Expect(w.staged()).To(And(HaveKey("certificates"), HaveKey("alone")))
 }
 
+// renewAfterRevert prepares a renewal on a host that has reverted a change, and returns the record of that change.
+func (w *world) renewAfterRevert() (reverted restart.ChangeRecord, to desired.State) {
+	w.expireIn(20)
+	w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Version = patch })
+	w.staged()
+	w.switchTo("Reverted")
+	w.g.Expect(w.end(model.Reverted)).To(Succeed())
+	reverted = w.record()
+
+	from, _ := w.states()
+	to = from
+	to.Restart.Certificates = true
+	for range 2 { // a blocked renewal is prepared again
+		w.g.Expect(w.changer.Prepare(w.t.Context(), w.subject(), from, to)).To(Succeed())
+	}
+	return reverted, to
+}
+
 func TestRenewalKeepsARevertedChange(t *testing.T) {
 	for _, outcome := range []model.Outcome{model.Applied, model.Dropped} {
 		w := newWorld(t)
-		w.expireIn(20)
-		w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Version = patch })
-		w.staged()
-		w.switchTo("Reverted")
-		w.g.Expect(w.end(model.Reverted)).To(Succeed())
-		reverted := w.record()
-
-		from, _ := w.states()
-		to := from
-		to.Restart.Certificates = true
-		for range 2 { // a blocked renewal is prepared again
-			w.g.Expect(w.changer.Prepare(t.Context(), w.subject(), from, to)).To(Succeed())
-		}
+		reverted, to := w.renewAfterRevert()
 		if outcome == model.Applied {
 			w.g.Expect(w.changer.Announce(t.Context(), w.subject())).To(Succeed())
 			w.g.Expect(w.changer.Switch(t.Context(), w.subject(), to)).To(Succeed())
@@ -320,7 +327,26 @@ func TestRenewalKeepsARevertedChange(t *testing.T) {
 		w.g.Expect(w.end(outcome)).To(Succeed())
 		w.g.Expect(w.record()).To(And(HaveField("ID", reverted.ID), HaveField("Step", model.StepEnded), HaveField("Digest", reverted.Digest)))
 		w.g.Expect(w.machine().Spec.Version).To(Equal(clustertest.Version))
+		w.g.Expect(w.machine().Annotations).NotTo(HaveKey(controlplanev1.RevertedChangeAnnotation))
 	}
+}
+
+func TestARevertOutlivesTheRemovedRecordOfARenewal(t *testing.T) {
+	w := newWorld(t)
+	removeRecord := func() {
+		m := w.machine()
+		delete(m.Annotations, controlplanev1.ChangeAnnotation)
+		w.g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
+	}
+	reverted, _ := w.renewAfterRevert()
+	w.g.Expect(w.changer.Announce(t.Context(), w.subject())).To(Succeed())
+	removeRecord()
+	w.g.Expect(w.record().ID).To(Equal(reverted.ID))
+	w.g.Expect(w.follow()).To(And(HaveField("ID", reverted.ID), HaveField("Step", model.StepEnded)))
+	w.g.Expect(restart.SkipsRemediation(w.machine())).To(BeFalse())
+
+	removeRecord()
+	w.g.Expect(w.machine().Annotations).NotTo(HaveKey(controlplanev1.RevertedChangeAnnotation), "the change can be repeated")
 }
 
 func TestRecordShowsWhetherARollbackCanHappen(t *testing.T) {

@@ -62,6 +62,7 @@ func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.Wor
 		return out, nil
 	}
 	c.findNext(ctx, s, model.ForReboot, reboots, &out.Reboots)
+	c.turns.sort(renewals)
 	c.findNext(ctx, s, model.ForRenewal, renewals, &out.Renewals)
 	return out, nil
 }

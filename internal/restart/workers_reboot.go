@@ -52,34 +52,12 @@ func (w *rolloutWorker) hasAnswered(r ChangeRecord) bool {
 
 // drop forgets the restart. The answer of a host is noted afterwards, because with it the record would lead to a reboot.
 func (w *rolloutWorker) drop(ctx context.Context, r ChangeRecord) error {
+	if w.delaysRenewal && r.Purpose() == model.ForRenewal {
+		w.turns.giveWay(w.subject.Machine, w.now())
+	}
 	mustReboot := w.hasAnswered(r) && w.isDue()
 	if err := w.End(ctx, w.subject, model.Dropped); err != nil || !mustReboot {
 		return err
 	}
 	return w.patchMachine(ctx, w.subject, func(m *clusterv1.Machine) { m.Annotations[controlplanev1.RebootDueAnnotation] = r.Restart.Reboot })
-}
-
-// isStuckBeforeRenewal reports whether a reboot does not get to its switch while the renewal of a worker could begin. One
-// worker restarts at a time, so a PDB would let the certificates of all workers expire.
-func (w *rolloutWorker) isStuckBeforeRenewal(ctx context.Context) (bool, error) {
-	r, _ := RecordOf(w.subject.Machine)
-	if r.Purpose() != model.ForReboot || r.Step == model.StepSwitch {
-		return false, nil
-	}
-	if r.State != model.ChangeBlocked && w.Lasted(r) <= r.LateAfter() {
-		return false, nil
-	}
-	machines, err := w.scope.CachedMachines(ctx, w.Client)
-	tried := 0
-	for _, m := range workersOf(machines) {
-		due := w.candidate(w.scope, m, model.ForRenewal)
-		if !due.isDue() || due.frozen()+due.rival() != "" || tried == maxCandidates {
-			continue
-		}
-		tried++
-		if due.look(ctx).unfit()+due.pausedDeployment == "" {
-			return true, nil
-		}
-	}
-	return false, err
 }

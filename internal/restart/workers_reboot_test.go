@@ -106,3 +106,24 @@ func TestRenewalPassesAnUpdateThatWaits(t *testing.T) {
 		w.g.Expect(w.worker("w0").Annotations).To(And(HaveKey(clusterv1.UpdateInProgressAnnotation), HaveKey(controlplanev1.CertificatesRenewedAtAnnotation)))
 	}
 }
+
+func TestABlockedRenewalGivesWayToOtherWorkers(t *testing.T) {
+	w := newSite(t)
+	w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) {
+		spec.Rollout.InPlace.Mode, spec.Rollout.Before.CertificatesExpiryDays = controlplanev1.InPlacePrefer, ptr.To[int32](30)
+	})
+	w.g.Expect(w.begin("w0", model.ForRenewal)).To(Succeed())
+	w.report("Blocked\nthe disk is full")
+	w.g.Expect(w.passes().State).To(Equal(model.ChangeBlocked))
+	w.g.Expect(w.observe().Current.Message).To(Equal("the renewal of the certificates can't be prepared, and is tried again: the disk is full"))
+	w.now = w.now.Add(model.BlockedRetry)
+	w.expectEnded()
+	w.g.Expect(w.observe().Renewals).To(Equal(model.WorkerQueue{Left: 2, Next: "w1"}))
+
+	w.leaveOut("w1")
+	w.g.Expect(w.begin("w0", model.ForRenewal)).To(Succeed())
+	w.report("Blocked\nthe disk is full")
+	w.passes()
+	w.now = w.now.Add(model.BlockedRetry)
+	w.g.Expect(w.passes().State).To(Equal(model.ChangeRunning), "the last worker tries again")
+}

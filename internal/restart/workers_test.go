@@ -7,6 +7,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -30,7 +31,7 @@ func newSite(t *testing.T) site {
 		w.pod("kube-proxy", func(p *corev1.Pod) { p.Annotations = map[string]string{corev1.MirrorPodAnnotationKey: "1"} })
 		w.nodeIsReady(corev1.ConditionTrue)
 		m := &clusterv1.Machine{Spec: server.Spec, ObjectMeta: metav1.ObjectMeta{
-			Namespace: clustertest.Namespace, Name: name, CreationTimestamp: metav1.NewTime(w.now.AddDate(0, -11, 0)),
+			Namespace: clustertest.Namespace, Name: name, UID: types.UID(name), CreationTimestamp: metav1.NewTime(w.now.AddDate(0, -11, 0)),
 			Labels:      map[string]string{clusterv1.ClusterNameLabel: w.Cluster.Name},
 			Annotations: map[string]string{controlplanev1.WorkerCertificatesExpiryAnnotation: w.now.AddDate(0, 0, 10).Format(time.RFC3339)},
 		}}

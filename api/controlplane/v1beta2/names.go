@@ -221,6 +221,12 @@ const (
 	// Set by Drover on: Machine, also of a worker.
 	ChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/change"
 
+	// RevertedChangeAnnotation contains the record of a reverted change while a renewal of certificates uses
+	// [ChangeAnnotation]. Afterwards, the record moves back.
+	//
+	// Set by Drover on: Machine, also of a worker.
+	RevertedChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/reverted-change"
+
 	// ChangedAtAnnotation contains when the last applied change in place was created (RFC 3339), by the clock of the
 	// management cluster's API server.
 	//

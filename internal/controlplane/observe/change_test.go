@@ -152,11 +152,11 @@ func TestRenewalAfterARevert(t *testing.T) {
 	s.ControlPlane.Spec.Rollout.Before.CertificatesExpiryDays, s.ControlPlane.Generation = ptr.To[int32](30), 2
 	m.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation] = expiry.Format(time.RFC3339)
 	m.Annotations[controlplanev1.CreatedAtAnnotation] = expiry.AddDate(-1, 0, 0).Format(time.RFC3339)
-	reverted, _ := restart.RecordOf(m)
+	m.Annotations[controlplanev1.RevertedChangeAnnotation] = m.Annotations[controlplanev1.ChangeAnnotation]
 	from, _ := desired.ServerStates(s.ControlPlane, m, s.Configs["m0"])
 	text, err := json.Marshal(restart.ChangeRecord{
 		ID: "b", Step: model.StepPrepare, State: model.ChangeRunning, Digest: from.Digest(), HealthTimeoutSeconds: 600,
-		Restart: desired.Restart{Certificates: true}, OnlyRestart: true, Generation: 2, Reverted: &reverted,
+		Restart: desired.Restart{Certificates: true}, OnlyRestart: true, Generation: 2,
 	})
 	g.Expect(err).NotTo(HaveOccurred())
 	m.Annotations[controlplanev1.ChangeAnnotation] = string(text)

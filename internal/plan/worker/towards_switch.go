@@ -39,14 +39,14 @@ var towardsSwitch = Rules{
 			if f.Attempt.For >= model.RetryAfter(f.Attempt.Retries) {
 				return Decision{Step: Prepare}
 			}
-			return wait(Host, "the change can't be prepared, and is tried again: "+f.Attempt.Message)
+			return wait(Host, f.Purpose.Traits().Subject+" can't be prepared, and is tried again: "+f.Attempt.Message)
 		},
 	},
 	{
 		Name:   "wait_for_preparation",
 		Why:    "A host cancels a restart that is not prepared, and the Node would be drained in vain.",
 		when:   func(f *Facts) bool { return f.at(model.StepPrepare, model.ChangeRunning) },
-		decide: progress("the host prepares the change"),
+		decide: func(f *Facts) Decision { return progress("the host prepares " + f.Purpose.Traits().Subject)(f) },
 	},
 	{
 		Name:   "announce_restart",

@@ -88,8 +88,8 @@ func (v *View) allowsRenewal() bool {
 	if isStopped || hasOperation || !keepsQuorum || !v.steady() {
 		return false
 	}
-	return !v.hasServer(func(s VisibleServer) bool {
-		hasFailed := s.Record == PrepareBlocked || s.Record == Ended || s.Overdue
-		return s.Paused || (s.OnlyRenews && hasFailed)
-	})
+	isStuck := func(s VisibleServer) bool { return s.OnlyRenews && (s.Record == PrepareBlocked || s.Overdue) }
+	stopsAll := func(s VisibleServer) bool { return s.Paused || (s.OnlyRenews && s.Record == Ended) }
+	mayRenew := func(s VisibleServer) bool { return s.RenewalDue && !isStuck(s) }
+	return !v.hasServer(stopsAll) && (v.Worker == WorkerAwaitsRenewal || v.hasServer(mayRenew))
 }
