@@ -43,6 +43,7 @@ var documented = []key{
 	{name: "rke2.controlplane.cluster.x-k8s.io/replacement", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/restore", isLabel: false, isRecord: true, on: []Kind{"control plane", "Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/returned-at", isLabel: false, isRecord: false, on: []Kind{"RKE2Config"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/reverted-change", isLabel: false, isRecord: true, on: []Kind{"Machine", "also of a worker"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/rollout-change", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/rollout-ended-at", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/rollout-from", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
