@@ -244,6 +244,7 @@ func TestAHostThatDoesNotPrepareHoldsNoOtherRenewal(t *testing.T) {
 		{name: "slow", given: due(expiring(2), prepared, running, lasted(3, plan.SlowPrepare)), action: second},
 		{name: "a preparation is awaited", given: due(expiring(2), prepared, running), rule: plan.PrepareChangeBeforeRestart},
 		{name: "beside a change that waits", given: inPlace(3, topologyWaits, expiring(2), expiring(3), prepared, blocked), action: second},
+		{name: "a worker", given: due(blocked, workerRenewalsDue), action: model.PrepareWorker{Machine: "w-2", Purpose: model.ForRenewal}},
 		{name: "a change needs all hosts", given: inPlace(3, expiring(3), blocked), rule: plan.PrepareChangeBeforeRestart},
 	})
 	mustSay(t, due(blocked), "the renewal of the certificates can't be prepared on Machine cp-3")

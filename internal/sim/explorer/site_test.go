@@ -61,6 +61,9 @@ func TestNoWaitOfAChangeHidesARenewal(t *testing.T) {
 	worker := badChange(1)
 	worker.Worker = environment.WorkerAwaitsRenewal
 	mustHoldInPlace(t, worker)
+	blockedServer := renewing(inPlace(1, environment.Prefer, environment.TaskFailure))
+	blockedServer.Worker = environment.WorkerAwaitsRenewal
+	mustHoldInPlace(t, blockedServer)
 	for _, o := range []Options{
 		badChange(1), badChange(3), withoutHealthCheck(rollingBack(environment.BadChange)), rollingBackItself(), needsHost,
 		inPlace(3, environment.Prefer, environment.TaskFailure), withSchedule(badChange(1)), withSchedule(inPlace(3, environment.Prefer)),
