@@ -98,8 +98,10 @@ func (m maintenance) outlastFullDisk(n *node, step string) {
 // etcd has a disk of its own, with just the space that the task asks for.
 func TestTheSpaceThatATaskAsksForIsEnough(t *testing.T) {
 	const db = dataDir + "/server/db"
+	// XFS frees the blocks of a removed file in the background, and those of a truncated file at once.
 	leave := func(mib string) string {
-		return fmt.Sprintf("rm -f %s/filler; sync; fallocate -l $(($(df -k --output=avail %[1]s | tail -n 1) - (%s) * 1024 - 512))K %[1]s/filler", db, mib)
+		return fmt.Sprintf(`cd %s; free() { df -k --output=avail . | tail -n 1; }; truncate -s 0 filler; sync -f .
+			fallocate -l $(($(free) - (%s) * 1024 - 512))K filler; [ $(($(free) / 1024)) = $((%[2]s)) ]`, db, mib)
 	}
 	for _, m := range []maintenance{rollback, restoreOnHost, renewal} {
 		t.Run(m.name, func(t *testing.T) {
