@@ -51,7 +51,8 @@ func together(t *testing.T, names []string, test func(*testing.T, int)) (tried, 
 func TestPowerCutAtEachInstant(t *testing.T) {
 	stories := []story{
 		firstBoot("first-boot", render.FirstServer, offline), firstBoot("first-boot-of-worker", render.Worker, online),
-		firstBoot("first-boot-with-restore", render.FirstServer, restoring), cleanup(), lateSuccess(),
+		firstBoot("first-boot-with-restore", render.FirstServer, restoring), lateSuccess(),
+		cleanup("cleanup", func(l layout) Journals { return l.commits }), cleanup("cleanup-with-busy-root", func(layout) Journals { return onlyRoot }),
 	}
 	for _, m := range maintenances {
 		stories = append(stories, story{m.name, m.record, m.survive})
@@ -226,8 +227,10 @@ func firstBoot(name string, role render.Role, manifest func(*machine) string) st
 	}}
 }
 
+func onlyRoot(d Disk) bool { return d.Name == RootDisk }
+
 // cleanup: the provider takes a host for free when the commands have ended. Until then, it repeats them.
-func cleanup() story {
+func cleanup(name string, commits func(layout) Journals) story {
 	record := func(t *testing.T, l layout) []Cut {
 		m, own := newSerialMachine(t, render.FirstServer), readSSHTemplate(t, "own")
 		l.build(m.Host)
@@ -235,11 +238,11 @@ func cleanup() story {
 		m.owner, m.infrastructure = own.owner(), remoteMachine
 		m.bootstrap(`{}`)
 		m.Run("etcdctl value present; sync")
-		cuts := cutsOf(m.Host, l.commits, func(Instant) bool { return true }, func() { m.cleanUp(own) })
+		cuts := cutsOf(m.Host, commits(l), func(Instant) bool { return true }, func() { m.cleanUp(own) })
 		m.want("pgrep --full 'etcd --config-fil[e]'", "")
 		return cuts
 	}
-	return story{"cleanup", record, func(t *testing.T, cut Cut) {
+	return story{name, record, func(t *testing.T, cut Cut) {
 		m := &machine{Host: After(t, cut), role: render.FirstServer}
 		m.Boot()
 		m.Await("[ -e /run/cloud-init/result.json ]")
