@@ -28,6 +28,8 @@ const (
 	RootDisk = "root"
 	Ext4     = "ext4"
 	XFS      = "xfs"
+	// XFSWithoutReflinks needs space for each copy, as ext4 does, and keeps no blocks for root.
+	XFSWithoutReflinks = "xfs -m reflink=0"
 )
 
 // diskSize is mostly a hole in the file. A new release asks for more than 1 GiB.
@@ -75,7 +77,8 @@ func (h *Host) formatDisks() {
 			continue
 		}
 		must(h.t, errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, diskSize)))
-		if out, err := exec.CommandContext(h.t.Context(), "mkfs."+disk.FileSystem, "-q", path).CombinedOutput(); err != nil {
+		mkfs := append(strings.Fields("mkfs."+disk.FileSystem), "-q", path)
+		if out, err := exec.CommandContext(h.t.Context(), mkfs[0], mkfs[1:]...).CombinedOutput(); err != nil {
 			h.t.Fatalf("failed to format a disk: %v\n%s", err, out)
 		}
 	}

@@ -108,8 +108,7 @@ func TestTheSpaceThatATaskAsksForIsEnough(t *testing.T) {
 			t.Parallel()
 			m.before = "etcdctl size 150; etcdctl log 192; " + m.before
 			n := m.newNode(t, oneDisk, func(n *node) {
-				// XFS keeps no blocks for root.
-				oneDisk.build(n.Host, Disk{"etcd", XFS})
+				oneDisk.build(n.Host, Disk{"etcd", XFSWithoutReflinks})
 				n.Link(db, "/mnt/etcd")
 			})
 			before := n.Run(state)
