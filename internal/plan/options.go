@@ -63,7 +63,8 @@ var (
 	useReplacement = Option{
 		text: "to replace the servers instead, set spec.rollout.inPlace.mode to Never",
 		applies: func(s *model.Observation) bool {
-			return s.ControlPlane.InPlace != model.InPlaceNever && s.Rotation == nil
+			// A new server would get the change that a host has reverted.
+			return s.ControlPlane.InPlace != model.InPlaceNever && s.Rotation == nil && newView(s).reverted() == nil
 		},
 	}
 )

@@ -20,7 +20,7 @@ var rebootWorkersAfterServers = Rule{
 	Next:           "the next worker is drained and reboots, or restarts for new certificates",
 	Options: []Option{
 		{text: "if the worker has failed, repair the worker", deletion: ", or delete its Machine"},
-		{text: "to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-restart to its Machine"},
+		{text: "to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-restart to its Machine", applies: mayLeaveOutWorker},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		switch workers := v.WorkerRestarts; {
@@ -35,6 +35,11 @@ var rebootWorkersAfterServers = Rule{
 		}
 		return v.renewalWaits()
 	},
+}
+
+// mayLeaveOutWorker is false if a paused worker has begun, because Drover can't remove the record from its Machine.
+func mayLeaveOutWorker(s *model.Observation) bool {
+	return s.WorkerRestarts.Current.Cause != model.CauseHold
 }
 
 // renewalWaits returns why renew_worker_certificates has begun no worker.
@@ -88,7 +93,10 @@ func (v *view) workerWait(worker model.WorkerWait) model.Wait {
 		w.Blockers[0].Unblock = "wait until the Node is Ready and not cordoned, or " + leaveOut
 		return w.Because(worker.Cause, model.RemedyRepairWorker)
 	case model.CauseHold:
-		w.Blockers[0].Unblock = unpause + ", end the pause of its MachineDeployment, or " + leaveOut
+		w.Blockers[0].Unblock = unpause
+		if mayLeaveOutWorker(v.Observation) {
+			w.Blockers[0].Unblock += ", end the pause of its MachineDeployment, or " + leaveOut
+		}
 		return forOperator(w.Because(worker.Cause, model.RemedyResume), worker.Cause)
 	default:
 		w.Blockers[0].Unblock = "repair the worker, delete its Machine, or " + leaveOut

@@ -6,7 +6,7 @@ import "github.com/drover-project/drover/internal/model"
 const RenewWorkerCertificates = "renew_worker_certificates"
 
 // renewWorkerCertificates comes before health checks, slots and waves, which can hold a change for weeks. The rule never
-// waits, so that it delays no server: reboot_workers_after_servers reports the waits.
+// waits, so that a worker that fails delays no server: reboot_workers_after_servers reports the waits.
 var renewWorkerCertificates = Rule{
 	Name:           RenewWorkerCertificates,
 	Activity:       RollingOut,

@@ -222,7 +222,7 @@ func (v *view) exampleForRenewal() *model.Machine {
 	return m
 }
 
-// withExpiry adds to the deciding wait which certificates are due meanwhile.
+// withExpiry adds to the deciding wait which certificates are due meanwhile, and names a worker that holds their renewal.
 func (v *view) withExpiry(d model.Decision) model.Decision {
 	if d.Action != nil || len(d.Waits) == 0 || v.IsDeleted() {
 		return d
@@ -237,6 +237,10 @@ func (v *view) withExpiry(d model.Decision) model.Decision {
 		w.Message += "; certificates expire soon on workers"
 	default:
 		w.Message += "; the first certificates of workers expire at " + v.WorkersExpireAt.UTC().Format(time.RFC3339)
+	}
+	if worker := v.workerWait(v.WorkerRestarts.Current); v.WorkerRestarts.IsBusy() && worker.NeedsOperator && d.Rule != RebootWorkersAfterServers {
+		worker.Rule = RebootWorkersAfterServers
+		d.Waits = slices.Insert(d.Waits, 1, worker)
 	}
 	return d
 }

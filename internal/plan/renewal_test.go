@@ -250,6 +250,35 @@ func TestAHostThatDoesNotPrepareHoldsNoOtherRenewal(t *testing.T) {
 	mustSay(t, due(blocked), "the renewal of the certificates can't be prepared on Machine cp-3")
 }
 
+func TestAWorkerThatRenewsBesideTheServers(t *testing.T) {
+	works, failed := workerRestarts(model.CauseWork), workerRestarts(model.CauseFailed)
+	run(t, []tcase{
+		{name: "no server restarts meanwhile", given: inPlace(1, workerRenewalsDue, works), rule: plan.RestartOneServerAtATime, blames: "w-3"},
+		{name: "unless the worker has failed", given: inPlace(1, workerRenewalsDue, failed), action: model.AnnounceRestart{Machine: "cp-1"}},
+		{name: "or is late", given: inPlace(1, workerRenewalsDue, workerRestarts(model.CauseOverdue)), action: model.AnnounceRestart{Machine: "cp-1"}},
+	})
+	for name, waits := range waitsOfAChange() {
+		d := plan.Decide(inPlace(1, waits, workerRenewalsDue, failed))
+		if !slices.ContainsFunc(d.Waits, func(w model.Wait) bool { return w.NeedsOperator && strings.Contains(w.Message, "w-3") }) {
+			t.Errorf("%s hides the worker: %+v", name, d)
+		}
+	}
+}
+
+func TestAdviceBesideARenewalIsSafe(t *testing.T) {
+	advice := func(s model.Observation) string {
+		d := plan.Decide(s)
+		return strings.Join(plan.Of(d.Rule).OptionsFor(s, d.Waits[0]), "; ") + d.Waits[0].Blockers[0].Unblock
+	}
+	blocked := renewalAt(1, model.StepPrepare, model.ChangeBlocked)
+	if text := advice(inPlace(1, expiring(1), blocked, afterRevert(1))); strings.Contains(text, "Never") {
+		t.Errorf("a new server would get the reverted change: %s", text)
+	}
+	if text := advice(healthy(1, workerRenewalsDue, workerRestarts(model.CauseHold))); strings.Contains(text, "leave out") {
+		t.Errorf("a paused worker that has begun can't be left out: %s", text)
+	}
+}
+
 func TestAReplacementForARenewalCopiesTheExpiringServer(t *testing.T) {
 	lower, like2 := versions("v1.36.3+rke2r1", "v1.35.7+rke2r1"), model.CreateMachine{Purpose: model.Surge, Like: "cp-2"}
 	failedCheck := waitsOfAChange()["failed check"]

@@ -32,6 +32,10 @@ var restartOneServerAtATime = Rule{
 		if w, unsafe := v.cannotRestart(m); unsafe {
 			return wait(w)
 		}
+		// A worker can't start without its servers. Its steps count as work for a limited time.
+		if worker := v.WorkerRestarts.Current; worker.Cause == model.CauseWork && v.IsHealthy(m) {
+			return wait(v.workerWait(worker))
+		}
 		return do(model.AnnounceRestart{Machine: m.Name})
 	},
 }

@@ -20,7 +20,7 @@ var restoreOnHost = Rule{
 		"A second attempt could lose data that the confirmation does not cover.",
 	Next: "the restore is completed, or the host goes back to its present data",
 	Options: []Option{
-		{text: "before the start, delete the RKE2Restore to cancel the restore"},
+		{text: "until the host has begun to replace the data, delete the RKE2Restore to cancel the restore"},
 		{text: "check the host: journalctl -u drover-task -u rke2-server (" + withoutBucket + ")"},
 	},
 	priority: operating,
@@ -40,8 +40,10 @@ var restoreOnHost = Rule{
 
 func (v *view) prepareOnHost(m *model.Machine) (model.Decision, bool) {
 	switch c := m.Change; {
-	case c == nil:
-		return do(model.PrepareChange{Machine: m.Name, Purpose: model.ForRestore})
+	case c == nil, c.Step == model.StepEnded:
+		return do(model.PrepareChange{Machine: m.Name, Purpose: model.ForRestore}) // the new record keeps a revert
+	case changeIs(m, model.StepSwitch, model.ChangeReverted):
+		return do(model.EndChange{Machine: m.Name, Outcome: model.Reverted})
 	case changeIs(m, model.StepSwitch, model.ChangeRunning):
 		return wait(v.hostWait(m, "the host has not reported the result of an earlier restart", c.Late))
 	case changeIs(m, model.StepSwitch, model.ChangeSucceeded), changeIs(m, model.StepSwitch, model.ChangeFailed):

@@ -29,6 +29,8 @@ func TestStepsOfARestoreOnTheHost(t *testing.T) {
 		{name: "another change is dropped", given: inPlace(1, confirmed), action: ends("cp-1", model.Dropped)},
 		{name: "another restart ends first", given: inPlace(1, confirmed, switching(1)), rule: plan.RestoreOnHost},
 		{name: "a failed upgrade is recorded", given: inPlace(1, confirmed, at(1, model.StepSwitch, model.ChangeFailed)), action: ends("cp-1", model.Applied)},
+		{name: "a revert is recorded", given: inPlace(1, confirmed, at(1, model.StepSwitch, model.ChangeReverted)), action: ends("cp-1", model.Reverted)},
+		{name: "and is not dropped", given: inPlace(1, confirmed, at(1, model.StepEnded, model.ChangeReverted)), action: prepare},
 		{name: "the host checks", given: healthy(1, confirmed, restoreAt(model.StepPrepare, model.ChangeRunning)), rule: plan.RestoreOnHost},
 		{name: "blocked", given: healthy(1, confirmed, blocked), rule: plan.RestoreOnHost, blames: "back"},
 		{name: "blocked for a while", given: healthy(1, confirmed, blocked, lasted(1, plan.BlockedRetry)), action: prepare},

@@ -65,7 +65,8 @@ func Server(s *scope.Scope, machine string) *Subject {
 		ControlPlane: s.ControlPlane,
 		sequence:     desired.NextSequence(s.Machines),
 	}
-	if op := s.Operation; op.RestoresOnHost() && op.Phase() == record.Started && len(s.Machines) == 1 {
+	// Until the host begins, nothing is lost if the deletion of the RKE2Restore cancels the restore.
+	if op := s.Operation; op.RestoresOnHost() && op.Phase() == record.Started && op.Request.Object != nil && len(s.Machines) == 1 {
 		subject.restore = Request(s, model.ForRestore)
 	}
 	return subject
@@ -95,6 +96,8 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 	before, _ := RecordOf(s.Machine)
 	if r.Purpose() == model.ForRenewal {
 		r.Generation = s.ControlPlane.Generation
+	}
+	if r.Purpose() != model.ForChange {
 		r.Reverted = before.revertedChange()
 	}
 	repeats := before.State == model.ChangeBlocked && before.Digest == r.Digest
@@ -213,6 +216,9 @@ func (c *Changer) Switch(ctx context.Context, s *Subject, to desired.State) erro
 	}
 	if err := c.patchMachine(ctx, s, r.at(model.StepSwitch, model.ChangeRunning, "").store); err != nil {
 		return err
+	}
+	if r.Purpose() == model.ForRestore && r.Restart != s.restore {
+		return nil // Follow closes the ID
 	}
 	err = nodetask.Start(ctx, cluster.Client(), s.task(r, nodetask.Switch))
 	if refused := (nodetask.Refused{}); errors.As(err, &refused) {

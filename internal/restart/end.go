@@ -60,7 +60,7 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 		if outcome == model.Reverted {
 			r.at(model.StepEnded, model.ChangeReverted, r.Message).store(m)
 		} else if r.Reverted != nil {
-			r.Reverted.store(m)
+			r.Reverted.write(m)
 		}
 	})
 	if err != nil || r.Step != model.StepSwitch {

@@ -55,8 +55,8 @@ type ChangeRecord struct {
 	OnlyRestart bool            `json:"onlyRestart,omitzero"`
 	// Generation is that of the control plane when a renewal was prepared.
 	Generation int64 `json:"generation,omitzero"`
-	// Reverted is the reverted change whose record a renewal has replaced, nil for none. Without it, the change would be
-	// tried again after the renewal. It has an annotation of its own, because an operator may remove that of the renewal.
+	// Reverted is the reverted change whose record a renewal or a restore has replaced, nil for none. Without it, the
+	// change would be tried again afterwards. It has an annotation of its own, because an operator may remove the other one.
 	Reverted *ChangeRecord `json:"-"`
 }
 
@@ -178,11 +178,15 @@ func (r ChangeRecord) refused(message string) ChangeRecord {
 	return r.at(model.StepPrepare, model.ChangeBlocked, message)
 }
 
-// store sets the annotations.
+// store sets the annotations, with the time of a new step or state.
 func (r ChangeRecord) store(m *clusterv1.Machine) {
 	if before, _ := RecordOf(m); before.ID != r.ID || before.Step != r.Step || before.State != r.State {
 		r.Since = metav1.Now()
 	}
+	r.write(m)
+}
+
+func (r ChangeRecord) write(m *clusterv1.Machine) {
 	text, _ := json.Marshal(r) // every ChangeRecord can be marshaled
 	m.Annotations[controlplanev1.ChangeAnnotation] = string(text)
 	delete(m.Annotations, controlplanev1.RevertedChangeAnnotation)

@@ -248,6 +248,7 @@ func TestRefusedCheckOfAFailureIsNamed(t *testing.T) {
 // announceRestore brings a restore on the host to StepAnnounce, and returns the call of the Switch.
 func (w *world) announceRestore() func() error {
 	w.operation = &record.Operation{Kind: record.Restores, Name: "back", Record: &record.Record{Kind: record.Restores, Phase: record.Started}}
+	w.operation.Request.Object = &controlplanev1.RKE2Restore{}
 	w.operation.Record.HostPath, w.operation.Record.Identity.Token = "/copy", "token"
 	w.g.Expect(w.operation.Record.Save(w.t.Context(), w.Management, w.Cluster, "back")).NotTo(BeNil())
 	s := w.Scope()
@@ -299,6 +300,7 @@ func TestTaskOfARestoreIsSentAgain(t *testing.T) {
 func TestRestoreThatMayNotGoOnIsOnlyRead(t *testing.T) {
 	for name, change := range map[string]func(*world){
 		"superseded":      func(w *world) { w.operation.Name = "other" },
+		"canceled":        func(w *world) { w.operation.Request.Object = nil },
 		"without record":  func(w *world) { w.operation = nil },
 		"another Machine": func(w *world) { w.AddServer(1) },
 		"deleted":         func(w *world) { w.g.Expect(w.Management.Delete(w.t.Context(), w.machine())).To(Succeed()) },
@@ -317,4 +319,27 @@ func TestRestoreThatMayNotGoOnIsOnlyRead(t *testing.T) {
 			w.g.Expect(w.created).To(Equal(map[string]int{"prepare": 1, "read": 1}))
 		})
 	}
+}
+
+func TestARestoreThatIsDeletedBeforeItsSwitchReplacesNoData(t *testing.T) {
+	w := newWorld(t)
+	begin := w.announceRestore()
+	w.operation.Request.Object = nil
+	w.g.Expect(begin()).To(Succeed())
+	w.follow()
+	w.g.Expect(w.created).To(Equal(map[string]int{"prepare": 1, "read": 1}))
+	w.g.Expect(w.pass(5*time.Second, "Canceled").State).To(Equal(model.ChangeCanceled))
+}
+
+func TestARestoreKeepsARevertedChange(t *testing.T) {
+	w := newWorld(t)
+	w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Version = patch })
+	w.staged()
+	w.switchTo("Reverted")
+	w.g.Expect(w.end(model.Reverted)).To(Succeed())
+	reverted := w.record()
+	w.g.Expect(w.announceRestore()()).To(Succeed())
+	w.g.Expect(w.pass(5*time.Second, "Succeeded").State).To(Equal(model.ChangeSucceeded))
+	w.g.Expect(w.end(model.Applied)).To(Succeed())
+	w.g.Expect(w.record()).To(Equal(reverted))
 }

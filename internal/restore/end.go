@@ -17,6 +17,9 @@ import (
 	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
+// endCheck is the time between two looks at a restore whose object is deleted, and whose end therefore causes no event.
+const endCheck = 30 * time.Second
+
 // end finishes a restore, in the background if a copy may have to be deleted.
 func (r *Reconciler) end(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *record.Operation) error {
 	if op.Record.Copy == "" && op.Record.Supersedes == "" {
@@ -64,7 +67,7 @@ func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, name str
 	return r.settle(ctx, s, op)
 }
 
-// gone cancels the restore of a deleted RKE2Restore, unless the restore has started.
+// gone cancels the restore of a deleted RKE2Restore, unless the restore has started. Then its copy goes after its end.
 func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
 	r.failures.Delete(key)
 	rec, err := record.Restores.Lookup(ctx, r.Live, key)
@@ -73,7 +76,11 @@ func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
 		return nil
 	case err != nil:
 		return err
-	case rec == nil || rec.Phase != record.Verified:
+	case rec == nil:
+		return nil
+	}
+	leavesCopy := rec.HostPath != "" && rec.Copy != "" && rec.Phase != record.Canceled
+	if rec.Phase != record.Verified && !leavesCopy {
 		return nil
 	}
 	t, admitted, err := r.Admitted(ctx, client.ObjectKey{Namespace: key.Namespace, Name: rec.Cluster})
@@ -84,7 +91,16 @@ func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
 	if s == nil || s.Paused() {
 		return err
 	}
-	operation.Continue(ctx, transfer.Check, s.Cluster.Name, func(ctx context.Context) (time.Duration, error) { return 0, r.discard(ctx, s, key.Name, rec) })
+	operation.Continue(ctx, transfer.Check, s.Cluster.Name, func(ctx context.Context) (time.Duration, error) {
+		switch {
+		case rec.Phase == record.Verified:
+			return 0, r.discard(ctx, s, key.Name, rec)
+		case rec.Phase.Ended():
+			return 0, r.settleDeleted(ctx, s, key.Name)
+		default:
+			return endCheck, nil
+		}
+	})
 	return nil
 }
 

@@ -13,11 +13,13 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/snapshot/disk"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/workload/supervisor"
@@ -105,6 +107,25 @@ func TestCopyOnTheHostIsDeletedAfterARefusal(t *testing.T) {
 	w.await("back", refused, "restores only a single server")
 	w.Eventually(h.files).Should(ConsistOf(source))
 	w.untouched()
+}
+
+// The finalizer keeps the object from being reconciled while its restore ends.
+func TestCopyOnTheHostIsDeletedIfTheObjectWentBeforeTheEnd(t *testing.T) {
+	t.Parallel()
+	w, h := newSite(t, 1)
+	w.request("back", nightly, confirmation)
+	w.await("back", isPending, "The data are verified")
+	w.Expect(h.files()).To(HaveLen(2))
+	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"metadata":{"finalizers":["example.com/test"]}}`)
+	w.delete(&controlplanev1.RKE2Restore{}, "back")
+
+	cluster := &clusterv1.Cluster{}
+	rec, err := record.Restores.Lookup(t.Context(), api, w.key("back"))
+	w.Expect(errors.Join(err, api.Get(t.Context(), w.key(rec.Cluster), cluster))).To(Succeed())
+	rec.Phase = record.Completed
+	w.Expect(rec.Save(t.Context(), api, cluster, "back")).NotTo(BeNil())
+	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"metadata":{"finalizers":null}}`)
+	w.Eventually(h.files).Should(ConsistOf(filepath.Join(h.dir, nightly)))
 }
 
 func TestThreeServersNeedABucket(t *testing.T) {

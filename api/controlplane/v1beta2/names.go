@@ -221,8 +221,8 @@ const (
 	// Set by Drover on: Machine, also of a worker.
 	ChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/change"
 
-	// RevertedChangeAnnotation contains the record of a reverted change while a renewal of certificates uses
-	// [ChangeAnnotation]. Afterwards, the record moves back.
+	// RevertedChangeAnnotation contains the record of a reverted change while a renewal of certificates or a restore
+	// uses [ChangeAnnotation]. Afterwards, the record moves back.
 	//
 	// Set by Drover on: Machine, also of a worker.
 	RevertedChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/reverted-change"

@@ -11,7 +11,7 @@ func (w *World) change(c Choice, on int) outcome {
 		return outcome{}
 	case c.Verb == PrepareChange && !record.restarting():
 		onlyRenews := c.OnlyRenews || (c.Purpose == model.ForChange && s.lacksOnlyCertificates())
-		afterRevert := onlyRenews && s.keepsRevert()
+		afterRevert := (onlyRenews || c.Purpose == model.ForRestore) && s.keepsRevert()
 		if !onlyRenews {
 			out.breach = s.repetitionBreach(c.Purpose)
 		}
@@ -49,6 +49,13 @@ func (w *World) change(c Choice, on int) outcome {
 	return out
 }
 
+// remembersRevert reports whether only the Record of a server keeps the change of the spec from a second attempt.
+func (w *World) remembersRevert(s Server) bool {
+	isRevert := (s.Record == Ended || s.Record == SwitchReverted) && !s.isRequested() && !s.RestartDue
+	isDesiredInPlace := s.Outdated && !s.Undesired && !s.NeedsReplacement && w.InPlace != Never
+	return isRevert && isDesiredInPlace && s.Machine == Staying
+}
+
 func (w *World) endChange(s *Server, how model.Outcome) outcome {
 	out := outcome{done: true}
 	repeats := s.restartsForRotation() && s.Record == SwitchFailed // the server has to restart again
@@ -67,6 +74,9 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		}
 		s.Excluded = Included
 	}
+	if how == model.Dropped && w.remembersRevert(*s) {
+		out.breach = "I28: a revert is forgotten while the spec asks for the change"
+	}
 	s.Record = NoRecord
 	if s.Task == TaskPending {
 		s.Task = NoTask // the pod is deleted
@@ -80,6 +90,7 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		s.endRenewal(how)
 	case s.isRequested():
 		s.RebootDue = s.RebootDue && (s.Purpose != model.ForReboot || !succeeded)
+		s.putRevertBack()
 	case how == model.Applied && s.restartsForRotation():
 		s.RestartDue = repeats
 	case how == model.Applied:

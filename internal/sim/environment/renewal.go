@@ -36,6 +36,10 @@ func (s *Server) repetitionBreach(p model.RestartPurpose) string {
 
 func (s *Server) endRenewal(how model.Outcome) {
 	s.RenewalDue = s.RenewalDue && how != model.Applied
+	s.putRevertBack()
+}
+
+func (s *Server) putRevertBack() {
 	if s.AfterRevert {
 		s.forgetRecord()
 		s.Record = Ended
@@ -43,10 +47,8 @@ func (s *Server) endRenewal(how model.Outcome) {
 }
 
 func (s *Server) changeSpecDuringRenewal() {
-	if s.OnlyRenews {
-		s.Undesired = true
-		s.AfterRevert = false
-	}
+	s.Undesired = s.Undesired || s.OnlyRenews
+	s.AfterRevert = false
 }
 
 // renewalGateBreach is gateBreach for a renewal.

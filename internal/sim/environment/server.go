@@ -103,7 +103,7 @@ type Server struct {
 	RebootDue bool
 	// RenewalDue: the certificates expire soon. Outdated is only about the spec. A change in place renews them too.
 	RenewalDue bool
-	// OnlyRenews: the Record is a renewal, and leaves the spec of the server as it is.
+	// OnlyRenews: the Record is a renewal or a restore, and leaves the spec of the server as it is.
 	OnlyRenews bool
 	// AfterRevert: the Record is a renewal, and the host has reverted the change to the current spec before.
 	AfterRevert bool

@@ -254,7 +254,7 @@ func (s Server) String() string {
 	say(s.Outdated, "outdated")
 	say(s.RebootDue, "has to reboot")
 	say(s.RenewalDue, "certificates due")
-	say(s.AfterRevert, "renews after a revert")
+	say(s.AfterRevert, "keeps a revert")
 	say(s.NeedsReplacement, "needs a replacement")
 	say(s.Record != NoRecord, recordWords[s.Record])
 	say(s.Task != NoTask, taskWords[s.Task])
