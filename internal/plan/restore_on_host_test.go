@@ -46,6 +46,14 @@ func TestStepsOfARestoreOnTheHost(t *testing.T) {
 	})
 }
 
+func TestARestoreFromABucketWaitsWhileAChangeIsReverted(t *testing.T) {
+	reverted := at(1, model.StepEnded, model.ChangeReverted)
+	mustSay(t, inPlace(1, restoring(accepted), reverted), "the new server would get the change that the host of Machine cp-1 has reverted")
+	run(t, []tcase{
+		{name: "the spec is set back", given: inPlace(1, restoring(accepted), reverted, undesired(1)), action: model.StartRestore{Restore: "back"}},
+	})
+}
+
 func withoutAPI(r *model.Restore) { r.WithoutAPIFor = plan.APIGrace }
 
 func TestRestoreOnTheHostIsRefused(t *testing.T) {

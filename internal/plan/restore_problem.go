@@ -90,6 +90,10 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 
 // lacksNewServer returns what would prevent the server that starts with the restored data.
 func (v *view) lacksNewServer() (model.Wait, bool) {
+	if m := v.reverted(); m != nil && (m.Change.AfterRevert || m.Change.Purpose == model.ForChange) {
+		w := v.restoreWait(fmt.Sprintf("the new server would get the change that the host of Machine %s has reverted", m.Name), "correct the spec, or set the spec back")
+		return w.Because(model.CausePrerequisite, model.RemedyChangeSpec), true
+	}
 	if w, blocked := v.cannotCreateRestored(); blocked {
 		w.NeedsOperator = true
 		return w.Because(model.CausePrerequisite, model.RemedyCorrectBlocker), true

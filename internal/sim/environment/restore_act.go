@@ -49,6 +49,8 @@ func (w *World) startBreach() string {
 		return "I19: servers are deleted before the data are verified"
 	case slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Paused }):
 		return "I23: a restore starts although a Machine can't be deleted"
+	case !o.OnHost && slices.ContainsFunc(w.Servers[:], w.remembersRevert):
+		return "I28: a restore starts, and its server would get a change that a host has reverted"
 	case w.survivors() == SurvivorHasLeader:
 		return "I24: a member is restored although etcd has quorum"
 	case w.survivors() == SurvivorIsAhead:
