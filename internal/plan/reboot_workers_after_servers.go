@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"fmt"
-
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // RebootWorkersAfterServers is the name of the rule that waits for workers.
 const RebootWorkersAfterServers = "reboot_workers_after_servers"
@@ -37,11 +33,6 @@ var rebootWorkersAfterServers = Rule{
 	},
 }
 
-// mayLeaveOutWorker is false if a paused worker has begun, because Drover can't remove the record from its Machine.
-func mayLeaveOutWorker(s *model.Observation) bool {
-	return s.WorkerRestarts.Current.Cause != model.CauseHold
-}
-
 // renewalWaits returns why renew_worker_certificates has begun no worker.
 func (v *view) renewalWaits() (model.Decision, bool) {
 	if held := v.rolloutHeld(); (v.isResting() || v.ControlPlane.InvalidWindows) && len(held) > 0 {
@@ -61,45 +52,4 @@ func (v *view) renewalWaits() (model.Decision, bool) {
 		}
 	}
 	return pass()
-}
-
-func (v *view) workerWait(worker model.WorkerWait) model.Wait {
-	what, left := "the reboot", v.WorkerRestarts.Reboots.Left
-	if !v.rolloutIsAtWorkers() {
-		what = "the restart"
-		left = v.WorkerRestarts.Renewals.Left
-	}
-	state := "waits"
-	if worker.Cause == model.CauseWork {
-		state = "is in progress"
-	}
-	w := model.Wait{
-		Cause: worker.Cause, Recheck: shortly,
-		Message:  fmt.Sprintf("%s of the worker %s %s (workers left: %d): %s", what, worker.Machine, state, max(left, 1), worker.Message),
-		Blockers: []model.Blocker{{Kind: "Machine", Name: worker.Machine, Unblock: "wait until the worker is healthy again"}},
-	}
-	const leaveOut = "leave out the worker (" + model.Manual + "operate/reboot.md)"
-	switch worker.Cause {
-	case model.CauseWork:
-		return w
-	case model.CauseUnreachable:
-		w.Blockers[0].Unblock = "wait until the workload API responds"
-		return w.Because(worker.Cause, model.RemedyReconnect)
-	case model.CauseDrain:
-		w.Blockers[0].Unblock = "wait until the pods of the Node are evicted"
-		return w.Because(worker.Cause, model.RemedyUnblockDrain)
-	case model.CauseUnhealthy:
-		w.Recheck = later
-		w.Blockers[0].Unblock = "wait until the Node is Ready and not cordoned, or " + leaveOut
-		return w.Because(worker.Cause, model.RemedyRepairWorker)
-	case model.CauseHold:
-		w.Blockers[0].Unblock = unpause
-		if mayLeaveOutWorker(v.Observation) {
-			w.Blockers[0].Unblock += ", end the pause of its MachineDeployment, or " + leaveOut
-		}
-		return forOperator(w.Because(worker.Cause, model.RemedyResume), worker.Cause)
-	default:
-		w.Blockers[0].Unblock = "repair the worker, delete its Machine, or " + leaveOut
-		return forOperator(w, worker.Cause, model.RemedyRepairWorker)
-	}
 }

@@ -79,7 +79,8 @@ func withoutStuckRenewals(servers []*model.Machine) []*model.Machine {
 		return servers
 	}
 	others := slices.DeleteFunc(slices.Clone(servers), func(m *model.Machine) bool {
-		return m.Change.Step == model.StepPrepare && (m.Change.State == model.ChangeBlocked || isRefused(m) || preparesTooLong(m))
+		isStuck := m.Change.State == model.ChangeBlocked || isRefused(m) || preparesTooLong(m)
+		return isStuck && m.Change.Step == model.StepPrepare
 	})
 	if len(others) == 0 {
 		return servers
