@@ -70,8 +70,8 @@ type Change struct {
 	// Purpose is what the change was prepared for. A purpose with a request of its own is Desired while the request lasts.
 	// A rotation or a renewal that no longer fits the server counts as ForChange.
 	Purpose RestartPurpose `json:"prepares,omitzero"`
-	// AfterRevert is true for a renewal or a restore on a host that has reverted the change to the current spec. That change is in
-	// StepEnded again after the renewal.
+	// AfterRevert is true for a renewal or a restore on a host that has reverted the change to the current spec. That
+	// change is in StepEnded again afterwards.
 	AfterRevert bool `json:"afterRevert,omitzero"`
 	// RestoresOnFailure is true if the host goes back to its snapshot after a failure that it can't revert.
 	RestoresOnFailure bool `json:"restoresOnFailure,omitzero"`

@@ -103,9 +103,9 @@ type Server struct {
 	RebootDue bool
 	// RenewalDue: the certificates expire soon. Outdated is only about the spec. A change in place renews them too.
 	RenewalDue bool
-	// OnlyRenews: the Record is a renewal or a restore, and leaves the spec of the server as it is.
+	// OnlyRenews: the Record is a renewal, and leaves the spec of the server as it is.
 	OnlyRenews bool
-	// AfterRevert: the Record is a renewal, and the host has reverted the change to the current spec before.
+	// AfterRevert: the Record is a renewal or a restore, and the host has reverted the change to the current spec before.
 	AfterRevert bool
 	// RestartDue: the server has to restart in this round of a rotation. A Record of such a
 	// server is that restart, unless the Record is Undesired.
