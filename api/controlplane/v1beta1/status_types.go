@@ -121,6 +121,10 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	CertificatesExpireAt metav1.Time `json:"certificatesExpireAt,omitempty,omitzero"`
 
+	// workers counts the workers, and names the groups that lag behind the servers. If not set, the cluster has no workers.
+	// +optional
+	Workers *controlplanev1.WorkersStatus `json:"workers,omitempty"`
+
 	// workerCertificates reports when the certificates of the workers expire. If not set, the cluster has no worker that
 	// Drover watches.
 	// +optional

@@ -18,8 +18,8 @@ const (
 	// Set by Drover on: control plane.
 	RebootAssumedUntilAnnotation = "rke2.controlplane.cluster.x-k8s.io/reboot-assumed-until"
 
-	// SkipRestartAnnotation makes reboots and the renewal of certificates leave out the worker, with any value. See
-	// docs/operate/reboot.md.
+	// SkipRestartAnnotation keeps Drover from restarting the worker for any purpose, with any value. See
+	// docs/workers.md.
 	//
 	// Set by you on: Machine of a worker.
 	SkipRestartAnnotation = "rke2.controlplane.cluster.x-k8s.io/skip-restart"

@@ -116,7 +116,7 @@ const (
 	// Set by Drover on: Machine of a server, Node of a worker.
 	RotatedAnnotation = "rke2.controlplane.cluster.x-k8s.io/rotated"
 
-	// SkipRotationAnnotation, with any value, makes rotations leave out the worker. See docs/operate/rotation.md.
+	// SkipRotationAnnotation, with any value, has the effect of skip-restart, also without a Machine. See docs/workers.md.
 	//
 	// Set by you on: Node of a worker.
 	SkipRotationAnnotation = "rke2.controlplane.cluster.x-k8s.io/skip-rotation"

@@ -111,6 +111,10 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	CertificatesExpireAt metav1.Time `json:"certificatesExpireAt,omitempty,omitzero"`
 
+	// workers counts the workers, and names the groups that lag behind the servers. If not set, the cluster has no workers.
+	// +optional
+	Workers *WorkersStatus `json:"workers,omitempty"`
+
 	// workerCertificates reports when the certificates of the workers expire. If not set, the cluster has no worker that
 	// Drover watches.
 	// +optional
