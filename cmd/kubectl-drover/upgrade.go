@@ -29,24 +29,23 @@ func upgradeHelp() string {
 "kubectl drover check", shows what will happen, and asks. Then it sets the version, and follows the
 rollout. You can't downgrade afterwards.`, `What the command writes:
 The command sets spec.version of the control plane, or spec.topology.version of a Cluster with a
-ClusterClass. When the servers are done, it sets the version of one MachineDeployment or MachinePool
-after the other, unless the topology does that. A group without a version, or with a later one, is
-left out. If someone else changes a version meanwhile, the command stops.
+ClusterClass. Each MachineDeployment and MachinePool gets the annotation follow-servers with the
+version, unless the topology sets its version. The manager then gives the version to one group after
+the other. A group without a version, with a later one, or with follow-servers=Never is left out.
+If someone else changes a version meanwhile, the command stops.
 
 If Flux, Argo CD, Helm or another tool owns a version, the command says what to change there. Run
 the command again afterwards, to follow the rollout.
 
 Interruptions:
-Ctrl-C, --timeout and --no-wait end only the command, and what has its version goes on. The same
-command attaches again, without the checks. Workers that do not have the version yet get it only
-from that command, because Cluster API would neither repair nor scale them while the servers wait.
+Ctrl-C, --timeout and --no-wait end only the command, and the servers and the workers go on. The same
+command attaches again, without the checks.
 
 To stop the rollout itself, run "kubectl drover hold". A held cluster gets the version, and waits.
 
 If you are needed, a terminal shows the cause and keeps watching. In a pipe, the command prints a
-line for each change, and ends when all remaining clusters need you. A worker needs you after 5
-minutes of a drain without progress, or 20 minutes without a Node. Other waits of Cluster API have
-no limit, so give a pipeline a --timeout.
+line for each change, and ends when all remaining clusters need you. Workers need you after 5
+minutes of a drain without progress, or 20 minutes in which no further worker got the version.
 
 Many clusters:
 Choose the clusters with -l or -A instead of a name. If a check fails for one cluster, no cluster

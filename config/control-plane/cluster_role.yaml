@@ -61,13 +61,11 @@ rules:
 - apiGroups: [cluster.x-k8s.io]
   resources: [clusters]
   verbs: [get, list, watch]
+# The state of the workers. Drover sets the version of a group only with the annotation follow-servers.
 - apiGroups: [cluster.x-k8s.io]
-  resources: [machinepools]
-  verbs: [list]
-# Changes in place: the mode and the desired spec of workers, and the rules for the drain before a minor upgrade.
-- apiGroups: [cluster.x-k8s.io]
-  resources: [machinedeployments]
-  verbs: [get, list, watch]
+  resources: [machinedeployments, machinepools]
+  verbs: [get, list, watch, patch]
+# The rules for the drain before a minor upgrade in place.
 - apiGroups: [cluster.x-k8s.io]
   resources: [machinedrainrules]
   verbs: [list]

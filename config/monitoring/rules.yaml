@@ -52,36 +52,46 @@ spec:
     rules:
     # The time is longer than the range, so a short wait does not fire.
     - alert: DroverControlPlaneNeedsOperator
-      expr: max by (namespace, name, rule) (max_over_time(drover_needs_operator[5m])) == 1
+      expr: max by (namespace, name, rule) (max_over_time(drover_needs_operator{rule!="require_available_workers"}[5m])) == 1
       for: 15m
       labels:
         severity: warning
       annotations:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} needs an operator under rule {{ $labels.rule }}. Run kubectl drover explain.
-        description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts.
+        description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts. Unavailable workers have an alert of their own.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
+    - alert: DroverWorkersUnavailable
+      expr: max by (namespace, name) (drover_needs_operator{rule="require_available_workers"}) == 1
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Workers of control plane {{ $labels.namespace }}/{{ $labels.name }} are unavailable. Run kubectl drover explain.
+        description: The verdict has asked for an operator because of unavailable workers for 5 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/workers.md#workers-are-unavailable
     - alert: DroverControlPlaneWaits
       expr: |-
-        max by (namespace, name, rule) (max_over_time(drover_wait[10m])) == 1
+        max by (namespace, name, rule) (max_over_time(drover_wait{rule!="upgrade_workers_after_servers"}[10m])) == 1
         unless on (namespace, name) max_over_time(drover_verdict{cause=~"Window|Queue"}[10m])
       for: 1h
       labels:
         severity: warning
       annotations:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} waits under rule {{ $labels.rule }}. Run kubectl drover explain.
-        description: A control plane has waited under one rule for 1 hour. Waits for a maintenance window or a rollout slot do not count.
+        description: A control plane has waited under one rule for 1 hour. Waits for a maintenance window, a rollout slot or the upgrade of workers do not count.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
     # The time must be longer than a rollout of yours takes.
     - alert: DroverControlPlaneNotSettled
       expr: |-
         max by (namespace, name) (max_over_time(drover_settled[10m])) == 0
         unless on (namespace, name) max_over_time(drover_verdict{cause=~"Window|Queue"}[10m])
+        unless on (namespace, name) max_over_time(drover_wait{rule="upgrade_workers_after_servers"}[10m])
       for: 2h
       labels:
         severity: warning
       annotations:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} has not matched its spec for 2 hours. Run kubectl drover explain.
-        description: A control plane has not matched its spec for 2 hours. The time begins again after a wait for a maintenance window or a rollout slot.
+        description: A control plane has not matched its spec for 2 hours. The time begins again after a wait for a maintenance window, a rollout slot or the upgrade of workers.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/rollouts.md#what-a-rollout-waits-for
     # A healthy rollout releases its slot when its window closes, so a closed window is no excuse.
     - alert: DroverRolloutKeepsPlace

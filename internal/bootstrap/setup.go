@@ -23,10 +23,10 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/eventseries"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 const controllerName = "rke2config"
@@ -89,7 +89,7 @@ func poolToConfig(_ context.Context, obj client.Object) []reconcile.Request {
 
 // configOf returns the RKE2Config of a Machine or of a pool's machines, none for another kind of config.
 func configOf(namespace string, spec *clusterv1.MachineSpec) []reconcile.Request {
-	if !desired.HasRKE2Config(spec) {
+	if !workers.HasRKE2Config(spec) {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: namespace, Name: spec.Bootstrap.ConfigRef.Name}}}

@@ -66,7 +66,8 @@ type state struct {
 	// certificatesExpire is the first expiry among the servers, zero if the time is unknown.
 	certificatesExpire time.Time
 	// workers is nil without workers. The value is replaced, and never changed.
-	workers *controlplanev1.WorkerCertificatesStatus
+	workers      *controlplanev1.WorkerCertificatesStatus
+	workerCounts workerCounts
 	// overridden is the value of overrideGauge.
 	overridden int64
 	// health is nil if the control plane has no etcd members, or is paused.
@@ -112,6 +113,7 @@ func (s *state) decide(observed model.Observation, d model.Decision, v verdict.R
 	s.hasSlot = observed.ControlPlane.Slot == model.SlotTaken
 	s.needsOperator = v.Rules
 	s.servers = serversOf(observed)
+	s.workerCounts = workerCounts{observed.Workers.Desired, observed.Workers.Available, len(observed.LaggingGroups())}
 	for _, w := range d.Waits {
 		if !slices.Contains(s.waits, w.Rule) {
 			s.waits = append(s.waits, w.Rule)
@@ -166,6 +168,7 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 		set(upkeepGauge, 1, step)
 	}
 	s.collectCertificates(set)
+	s.workerCounts.collect(set)
 	if s.fleet != "" {
 		set(fleetGauge, 1, s.fleet)
 	}

@@ -7,8 +7,12 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
-// Metrics with the certificates of the workers of each control plane.
+// Metrics about the workers of each control plane.
 var (
+	workersGauge = describe("drover_workers",
+		"Number of workers that are desired, and that Cluster API counts as available. Not exposed without workers.", "state")
+	laggingGroupsGauge = describe("drover_worker_groups_lagging",
+		"Number of groups of workers that keep an older version than the servers. Not exposed without workers.")
 	workerCertificatesGauge = describe("drover_worker_certificates_expiry_timestamp_seconds",
 		"Unix time at which the first certificate of a worker expires. The label names its Machine. Not exposed while no "+
 			"time is known.", "machine")
@@ -34,5 +38,16 @@ func (s state) collectCertificates(set func(d *prometheus.Desc, value float64, l
 	}
 	if !first.IsZero() {
 		set(certificatesGauge, float64(first.Unix()))
+	}
+}
+
+// workerCounts are the values of the gauges about the availability and the versions of workers.
+type workerCounts struct{ desired, available, lagging int }
+
+func (c workerCounts) collect(set func(d *prometheus.Desc, value float64, labels ...string)) {
+	if c != (workerCounts{}) {
+		set(workersGauge, float64(c.desired), "desired")
+		set(workersGauge, float64(c.available), "available")
+		set(laggingGroupsGauge, float64(c.lagging))
 	}
 }

@@ -19,11 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 // Each controller has one handler for all Machines, so that no event is reported twice. Both ignore the list at the start,
@@ -40,11 +40,11 @@ func (r *Reconciler) machineEvents() handler.Funcs {
 		},
 		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) {
 			before, after := e.ObjectOld.(*clusterv1.Machine), e.ObjectNew.(*clusterv1.Machine)
-			if changesWorkerCertificates(before, after) {
+			if changesWorkerCertificates(before, after) || changesWorker(before, after) {
 				r.enqueueClusterAfter(ctx, after, max(r.EventDelay, r.DetailInterval), q)
 			}
 			switch {
-			case observe.IsUnreachableWorker(before) != observe.IsUnreachableWorker(after):
+			case workers.IsUnreachable(before) != workers.IsUnreachable(after):
 				enqueue(q, r.ofLabel(ctx, after))
 			case isUrgentChange(before, after):
 				enqueue(q, ownersOf(before, after))

@@ -147,6 +147,7 @@ func interval(s situation) time.Duration {
 	if run.observation.WorkerRestarts.IsBusy() {
 		sooner(recheckInterval) // also while the wait is for something else
 	}
+	sooner(run.observation.Workers.Recheck)
 	sooner(s.unpublished)
 	sooner(s.verdictDue)
 	return after

@@ -267,6 +267,7 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		Restarts:           plan.RestartOrder(run.observation),
 		ReplacementReasons: map[string][]string{},
 		Held:               plan.RolloutHeld(run.observation),
+		UpgradesWorkers:    plan.UpgradesWorkers(run.observation),
 		LastContact:        r.lastContact(run),
 		WorkerCertificates: r.workerCertificates(ctx, run.scope),
 	}

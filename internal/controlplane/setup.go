@@ -105,6 +105,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 	r.watches.upkeepWoken = make(chan event.GenericEvent)
 	b := r.watching(mgr, controllerName, r.machineEvents(), options).
 		WatchesRawSource(source.Channel(r.watches.woken, enqueueAfter(r.EventDelay)))
+	for _, group := range []client.Object{&clusterv1.MachineDeployment{}, &clusterv1.MachinePool{}} {
+		b = b.Watches(group, r.groupEvents())
+	}
 	if len(r.Operations) > 0 {
 		for _, kind := range r.Operations {
 			b = b.Watches(kind.New(), handler.EnqueueRequestsFromMapFunc(r.ofRequest), builder.WithPredicates(requestChanged()))

@@ -4,9 +4,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/fieldowner"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 // ownFields removes the managed fields of other field managers from objects before
@@ -19,6 +22,11 @@ func ownFields(in any) (any, error) {
 		return in, nil //nolint:nilerr // a marker of the cache for a deleted object
 	}
 	all := object.GetManagedFields()
+	switch in.(type) {
+	case *clusterv1.MachineDeployment, *clusterv1.MachinePool: // the tool that owns the version would set it back
+		object.SetManagedFields(fieldowner.Only(all, workers.VersionPath...))
+		return in, nil
+	}
 	var own []metav1.ManagedFieldsEntry
 	for _, entry := range all {
 		if entry.Operation == metav1.ManagedFieldsOperationApply &&

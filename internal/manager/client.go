@@ -23,9 +23,15 @@ const ofCluster = "cluster"
 
 // indexByCluster creates the indexes.
 func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
-	cluster := func(o client.Object) []string { return []string{o.GetLabels()[clusterv1.ClusterNameLabel]} }
-	return errors.Join(indexer.IndexField(ctx, &clusterv1.Machine{}, ofCluster, cluster), indexer.IndexField(ctx, &corev1.Secret{}, ofCluster, cluster))
+	return errors.Join(indexer.IndexField(ctx, &clusterv1.Machine{}, ofCluster, clusterOf), indexer.IndexField(ctx, &corev1.Secret{}, ofCluster, clusterOf))
 }
+
+// indexGroups is indexByCluster for the kinds that only the control-plane provider lists by cluster.
+func indexGroups(ctx context.Context, indexer client.FieldIndexer) error {
+	return errors.Join(indexer.IndexField(ctx, &clusterv1.MachineDeployment{}, ofCluster, clusterOf), indexer.IndexField(ctx, &clusterv1.MachinePool{}, ofCluster, clusterOf))
+}
+
+func clusterOf(o client.Object) []string { return []string{o.GetLabels()[clusterv1.ClusterNameLabel]} }
 
 // confirmingClient is a cached client that reads some objects from the API server
 // if the cache does not contain them completely: Secrets, because the cache selects
@@ -71,7 +77,7 @@ func (c confirmingClient) Get(ctx context.Context, key client.ObjectKey, obj cli
 // because the cache would otherwise compare the labels of all such objects in the namespace.
 func (c confirmingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	switch list.(type) {
-	case *clusterv1.MachineList, *corev1.SecretList:
+	case *clusterv1.MachineList, *corev1.SecretList, *clusterv1.MachineDeploymentList, *clusterv1.MachinePoolList:
 		o := (&client.ListOptions{}).ApplyOptions(opts)
 		if o.LabelSelector != nil && o.FieldSelector == nil {
 			if cluster, exact := o.LabelSelector.RequiresExactMatch(clusterv1.ClusterNameLabel); exact {

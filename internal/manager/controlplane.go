@@ -21,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	"github.com/drover-project/drover/internal/management/eventseries"
+	"github.com/drover-project/drover/internal/nodes"
 	"github.com/drover-project/drover/internal/preflight"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/rotation"
@@ -38,6 +39,9 @@ const userAgent = "drover"
 // addControlPlane adds the control-plane controllers and their connections to
 // workload clusters.
 func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
+	if err := indexGroups(ctx, mgr.GetFieldIndexer()); err != nil {
+		return fmt.Errorf("failed to index MachineDeployments and MachinePools: %w", err)
+	}
 	kubeconfigs := &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
 	clusters := o.monitor(mgr, *kubeconfigs)
 	if err := clusters.SetupWithManager(mgr, controller.Options{MaxConcurrentReconciles: o.ClusterConcurrency}); err != nil {
@@ -71,11 +75,12 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	keeper.Kubeconfigs = connector.Kubeconfigs
 	changer := &restart.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
 	observing.Workers = &rotation.Workers{Changer: changer, Connector: connector, Recorder: recorder}
+	observing.Nodes = &nodes.Keeper{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Recorder: recorder, Now: time.Now}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
 		Observer:    observe.New(observing),
-		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Workers: observing.Workers, Slots: queue, Recorder: recorder}),
+		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Workers: observing.Workers, Nodes: observing.Nodes, Slots: queue, Recorder: recorder}),
 		Keeper:      keeper,
 		Slots:       queue,
 		Clusters:    clusters,

@@ -17,6 +17,7 @@ const (
 	ClassRestart   Class = "restart a server"
 	ClassKeepHooks Class = "restore deletion hooks"
 	ClassQueue     Class = "take or release a rollout slot"
+	ClassFollow    Class = "upgrade workers"
 	// ClassOperate is the class of an operation's own steps.
 	ClassOperate Class = "begin another operation"
 )
@@ -31,6 +32,7 @@ var actions = map[Class][]Action{
 	ClassRestart:   {PrepareChange{}, PrepareWorker{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{}},
 	ClassKeepHooks: {RestoreHooks{}},
 	ClassQueue:     {TakeSlot{}, ReleaseSlot{}},
+	ClassFollow:    {UpgradeWorkers{}},
 	ClassOperate: {
 		StartRestore{}, RefuseRestore{}, DeletePreviousNodes{}, CompleteRestore{},
 		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{},

@@ -76,10 +76,15 @@ func (s *Observation) HasOutdated() bool {
 	return false
 }
 
-// NeedsRollout reports whether a Machine differs from the spec, or a host has to reboot.
-func (s *Observation) NeedsRollout() bool { return s.HasOutdated() || s.HasRestartAfterChanges() }
+// NeedsRollout reports whether a Machine differs from the spec, or the rollout has work after the changes of the servers.
+func (s *Observation) NeedsRollout() bool { return s.HasOutdated() || s.HasWorkAfterChanges() }
 
-// SpreadsChange reports whether an outdated server would get a new change, or the next step is a reboot. Only such a rollout waits for health checks,
+// HasWorkAfterChanges reports whether a host has to reboot, or a group of workers gets its version from Drover.
+func (s *Observation) HasWorkAfterChanges() bool {
+	return s.HasRestartAfterChanges() || s.Workers.Next() != nil
+}
+
+// SpreadsChange reports whether an outdated server would get a new change, or the next step is a reboot or a group of workers. Only such a rollout waits for health checks,
 // a rollout slot and earlier waves.
 func (s *Observation) SpreadsChange() bool {
 	for i := range s.Machines {
@@ -87,8 +92,8 @@ func (s *Observation) SpreadsChange() bool {
 			return true
 		}
 	}
-	// A reboot comes after a repair or a revert, and must not make them wait.
-	return !s.HasOutdated() && s.HasRestartAfterChanges()
+	// These come after a repair or a revert, and must not make them wait.
+	return !s.HasOutdated() && s.HasWorkAfterChanges()
 }
 
 func (m *Machine) getsNewChange() bool {

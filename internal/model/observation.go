@@ -28,6 +28,8 @@ type Observation struct {
 	// StrandedWorkers are sorted by name. The list is also empty while the Nodes are unknown.
 	StrandedWorkers []StrandedWorker `json:"strandedWorkers,omitzero"`
 
+	// Workers are the groups of workers, with their availability and their versions.
+	Workers Workers `json:"workers,omitzero"`
 	// WorkerRestarts are the workers that have to reboot or to renew their certificates.
 	WorkerRestarts WorkerRestarts `json:"workerRestarts,omitzero"`
 	// WorkersExpireAt is the first expiry of a worker's certificates, zero unless a worker is due. It is for messages only.

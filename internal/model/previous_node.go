@@ -12,7 +12,7 @@ type PreviousNode struct {
 	Reports bool `json:"reports,omitzero"`
 	// Deleting is true from the deletion timestamp on. Finalizers keep the Node until a server runs RKE2's controllers.
 	Deleting bool `json:"deleting,omitzero"`
-	// Worker is the name of the worker Machine that has taken the Node, empty for none.
+	// Worker is the name of the worker Machine that has taken the Node. Only the traces of earlier releases have one.
 	Worker string `json:"worker,omitzero"`
 }
 
@@ -21,5 +21,5 @@ func (m *Machine) InheritanceProblem() string {
 	if m.InheritedNode == "" {
 		return ""
 	}
-	return "Machine " + m.Name + " has inherited Node " + m.InheritedNode + " from a removed server with the same name or provider ID"
+	return "Machine " + m.Name + " has inherited Node " + m.InheritedNode + " from a removed Machine with the same name or provider ID"
 }

@@ -44,10 +44,12 @@ const (
 	RunbookRotationStuck    = Manual + "operate/rotation-stuck.md"
 	RunbookSnapshotsMissing = Manual + "operate/snapshots-missing.md"
 
-	RunbookUnreachable    = Manual + "operate/unreachable.md"
-	RunbookWorkerStranded = Manual + "operate/registration.md#a-worker-does-not-come-back"
-	RunbookEndpointDown   = Manual + "operate/unreachable.md#the-endpoint-is-down"
-	RunbookVirtualIP      = Manual + "operate/unreachable.md#kube-vip-does-not-move"
+	RunbookUnreachable        = Manual + "operate/unreachable.md"
+	RunbookWorkersUnavailable = Manual + "workers.md#workers-are-unavailable"
+	RunbookWorkerUpgrade      = Manual + "upgrade.md#the-workers-do-not-follow"
+	RunbookWorkerStranded     = Manual + "operate/registration.md#a-worker-does-not-come-back"
+	RunbookEndpointDown       = Manual + "operate/unreachable.md#the-endpoint-is-down"
+	RunbookVirtualIP          = Manual + "operate/unreachable.md#kube-vip-does-not-move"
 
 	RunbookHold         = Manual + "operate/pause.md#hold-a-rollout"
 	RunbookPause        = Manual + "operate/pause.md#pause-a-cluster"

@@ -69,8 +69,8 @@ func RolloutHeld(s model.Observation) []model.Wait {
 
 // heldBack returns a wait for each Machine that no rule looks at now, so that
 // every Machine can say why nothing happens: those that are being deleted and
-// are not the one leaving, the unhealthy ones that are not replaced, the
-// paused ones, and the workers with an inherited Node.
+// are not the one leaving, the unhealthy ones that are not replaced, and the
+// paused ones.
 func (v *view) heldBack() []model.Wait {
 	if v.IsDeleted() || v.Cluster.Paused || v.Restore != nil {
 		return nil
@@ -86,8 +86,7 @@ func (v *view) heldBack() []model.Wait {
 			Blockers: []model.Blocker{machineBlocker(v.leaver, "wait until the Machine is deleted")},
 		})
 	}
-	out = append(append(out, v.notRemediated()...), v.pausedWaits()...)
-	return append(out, v.takenByWorkers()...)
+	return append(append(out, v.notRemediated()...), v.pausedWaits()...)
 }
 
 // unpause says what ends the pause of a Machine.

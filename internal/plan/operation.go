@@ -44,7 +44,7 @@ type allowance struct {
 
 // allowances is the only place where an operation holds rules back.
 var allowances = [...]allowance{
-	noOperation:        {ordinary, model.ForChange, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin, model.ClassQueue}},
+	noOperation:        {ordinary, model.ForChange, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin, model.ClassQueue, model.ClassFollow}},
 	restoring:          {ordinary, model.ForChange, nil},
 	rotating:           {ordinary, model.ForRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin}},
 	rotatingCritically: {ordinary, model.ForRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},

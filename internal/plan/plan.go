@@ -126,6 +126,7 @@ func rules() []Rule { //nolint:funlen // a table
 		restartAllServersForRotation,
 		restartWorkersOneAtATime,
 		replaceOutdatedServer,
+		upgradeWorkersAfterServers,
 		rebootWorkersAfterServers,
 		stopLaterWaves,
 	}
@@ -136,13 +137,13 @@ func rules() []Rule { //nolint:funlen // a table
 var ordered = rules()
 
 // named are all rules that a decision or a wait can name.
-var named = append(rules(), oneServerLeavesAtATime, settled)
+var named = append(rules(), oneServerLeavesAtATime, requireAvailableWorkers, settled)
 
 // Rules lists the rules in the order in which they are asked.
 func Rules() []Rule { return rules() }
 
 // Of returns the rule of a name, for everything that people are told about the
-// rule. OneServerLeavesAtATime and Settled are among them. The result is empty
+// rule. OneServerLeavesAtATime, RequireAvailableWorkers and Settled are among them. The result is empty
 // for a name that no rule has.
 func Of(name string) Rule {
 	for _, r := range named {

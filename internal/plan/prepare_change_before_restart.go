@@ -38,7 +38,7 @@ var prepareChangeBeforeRestart = Rule{
 			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:
 			case isRefused(m):
 				waits = append([]model.Wait{v.refusedWait(m)}, waits...)
-			case preparesTooLong(m):
+			case isStuckInPreparation(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			default:
 				subject := c.Purpose.Traits().Subject

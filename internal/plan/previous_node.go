@@ -99,20 +99,3 @@ func (v *view) holdForInheritedNode(m *model.Machine, works func(*model.Machine)
 	w.Message = fmt.Sprintf("Machine %s can't leave: %s", m.Name, w.Message)
 	return wait(w)
 }
-
-// takenByWorkers returns a wait for each worker that has the Node of a removed server. Such a wait holds no server.
-func (v *view) takenByWorkers() []model.Wait {
-	var out []model.Wait
-	for _, n := range v.PreviousNodes {
-		if n.Worker == "" {
-			continue
-		}
-		out = append(out, model.Wait{
-			Rule: NeverAcceptInheritedNode, Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
-			Message:  fmt.Sprintf("worker Machine %s has inherited Node %s from a removed server with the same name or provider ID", n.Worker, n.Name),
-			Blockers: []model.Blocker{{Kind: "Machine", Name: n.Worker, Unblock: "delete the worker Machine: Cluster API then deletes the Node"}},
-			Recheck:  later, NeedsOperator: true,
-		})
-	}
-	return out
-}

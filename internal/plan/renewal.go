@@ -78,10 +78,7 @@ func withoutStuckRenewals(servers []*model.Machine) []*model.Machine {
 	if slices.ContainsFunc(servers, func(m *model.Machine) bool { return !hasRenewal(m) }) {
 		return servers
 	}
-	others := slices.DeleteFunc(slices.Clone(servers), func(m *model.Machine) bool {
-		isStuck := m.Change.State == model.ChangeBlocked || isRefused(m) || preparesTooLong(m)
-		return isStuck && m.Change.Step == model.StepPrepare
-	})
+	others := slices.DeleteFunc(slices.Clone(servers), isStuckInPreparation)
 	if len(others) == 0 {
 		return servers
 	}
@@ -163,6 +160,7 @@ func (v *view) withoutPendingChange() *view {
 	s.ControlPlane.HealthPolicy.Waived = true
 	s.Cluster.PendingVersion = ""
 	*s.WorkerRestarts.AfterChanges() = model.WorkerQueue{}
+	s.Workers.Groups = nil
 	if v.awaitsSnapshot() && s.RolloutSnapshot.Available.Known {
 		s.RolloutSnapshot = nil
 	}
@@ -239,7 +237,10 @@ func (v *view) withExpiry(d model.Decision) model.Decision {
 	default:
 		w.Message += "; the first certificates of workers expire at " + v.WorkersExpireAt.UTC().Format(time.RFC3339)
 	}
-	if worker := v.workerWait(v.WorkerRestarts.Current); v.WorkerRestarts.IsBusy() && worker.NeedsOperator && d.Rule != RebootWorkersAfterServers {
+	if !v.WorkerRestarts.IsBusy() || d.Rule == RebootWorkersAfterServers {
+		return d
+	}
+	if worker := v.workerWait(v.WorkerRestarts.Current); worker.NeedsOperator {
 		worker.Rule = RebootWorkersAfterServers
 		d.Waits = slices.Insert(d.Waits, 1, worker)
 	}

@@ -45,21 +45,29 @@ func (v *view) dueAfterChanges() []*model.Machine {
 	return out
 }
 
+// serversAreDone reports whether the rollout may go on, and has no server left to change or to restart.
+func (v *view) serversAreDone() bool {
+	return !v.allowed.suspendsRollout() && len(v.outdated()) == 0 && len(v.dueAfterChanges()) == 0
+}
+
 // rolloutIsAtWorkers reports whether the servers have nothing left to do, and the rollout has workers to restart.
 func (v *view) rolloutIsAtWorkers() bool {
-	if v.WorkerRestarts.AfterChanges().Left == 0 || v.allowed.suspendsRollout() {
-		return false
-	}
-	return len(v.outdated()) == 0 && len(v.dueAfterChanges()) == 0
+	return v.WorkerRestarts.AfterChanges().Left > 0 && v.serversAreDone()
 }
 
-// hasRolloutWork reports whether the rollout has a server to change, or a node to restart.
+// hasRolloutWork reports whether the rollout has a server to change, a node to restart, or workers to upgrade.
 func (v *view) hasRolloutWork() bool {
-	return len(v.outdated()) > 0 || len(v.dueAfterChanges()) > 0 || v.rolloutIsAtWorkers()
+	hasServer := len(v.outdated()) > 0 || len(v.dueAfterChanges()) > 0
+	return hasServer || v.rolloutIsAtWorkers() || v.upgradesWorkers()
 }
 
-// workerHasBegun reports whether the rollout has come to the workers, and one of them has begun.
-func (v *view) workerHasBegun() bool { return v.WorkerRestarts.IsBusy() && v.rolloutIsAtWorkers() }
+// workerHasBegun reports whether the rollout has come to the workers, and a worker or a group has begun.
+func (v *view) workerHasBegun() bool {
+	if v.upgradesWorkers() && v.currentGroup() != nil {
+		return true
+	}
+	return v.WorkerRestarts.IsBusy() && v.rolloutIsAtWorkers()
+}
 
 // mayRollBack reports whether a host has prepared a rollback, and has not begun its restart.
 func mayRollBack(m *model.Machine) bool {
@@ -68,6 +76,12 @@ func mayRollBack(m *model.Machine) bool {
 		return false
 	}
 	return c.Step != model.StepSwitch && c.Step != model.StepEnded
+}
+
+// isStuckInPreparation reports whether a host has failed to prepare its restart, does not run the task, or is late.
+func isStuckInPreparation(m *model.Machine) bool {
+	isStuck := m.Change.State == model.ChangeBlocked || isRefused(m) || preparesTooLong(m)
+	return isStuck && m.Change.Step == model.StepPrepare
 }
 
 // isBlocked reports whether a change is prepared again after a while. No change of the spec ends a reverted

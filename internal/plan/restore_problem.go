@@ -90,7 +90,8 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 
 // lacksNewServer returns what would prevent the server that starts with the restored data.
 func (v *view) lacksNewServer() (model.Wait, bool) {
-	if m := v.reverted(); m != nil && (m.Change.AfterRevert || m.Change.Purpose == model.ForChange) {
+	if i := slices.IndexFunc(v.staying, hasRevertedSpec); i >= 0 && v.ControlPlane.InPlace != model.InPlaceNever {
+		m := v.staying[i]
 		w := v.restoreWait(fmt.Sprintf("the new server would get the change that the host of Machine %s has reverted", m.Name), "correct the spec, or set the spec back")
 		return w.Because(model.CausePrerequisite, model.RemedyChangeSpec), true
 	}
@@ -102,4 +103,14 @@ func (v *view) lacksNewServer() (model.Wait, bool) {
 		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
 	}
 	return model.Wait{}, false
+}
+
+// hasRevertedSpec reports whether a host has reverted the change that the spec still asks for. The record need not have
+// ended: that takes the API of the cluster, which a restore may lack.
+func hasRevertedSpec(m *model.Machine) bool {
+	c := m.Change
+	if c == nil {
+		return false
+	}
+	return c.AfterRevert || (c.Purpose == model.ForChange && c.State == model.ChangeReverted && c.Desired)
 }

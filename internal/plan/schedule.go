@@ -52,6 +52,9 @@ func (v *view) isNextServerReady() bool {
 		_, unsafe := v.cannotRestart(slices.MinFunc(next, v.compareRestarts))
 		return !unsafe && v.restarting == nil
 	}
+	if v.upgradesWorkers() {
+		return v.mayBeginGroup()
+	}
 	if v.rolloutIsAtWorkers() {
 		return v.WorkerRestarts.AfterChanges().Next != ""
 	}

@@ -18,6 +18,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/window"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plan/remediation"
 )
 
@@ -100,16 +101,16 @@ func (s *survey) ownersOf(m *clusterv1.Machine) (*clusterv1.MachineSet, *cluster
 func (s *survey) addOwners(f *remediation.Facts, m *clusterv1.Machine, set *clusterv1.MachineSet, deployment *clusterv1.MachineDeployment) {
 	for _, o := range []struct {
 		client.Object
-		kind       string
-		specPaused *bool
+		kind     string
+		isPaused bool
 	}{
-		{m, "Machine", nil},
-		{set, "MachineSet", nil},
-		{deployment, "MachineDeployment", deployment.Spec.Paused},
-		{s.cp, "RKE2ControlPlane", nil},
-		{s.cluster, "Cluster", s.cluster.Spec.Paused},
+		{m, "Machine", workers.Worker{Machine: m}.Frozen() != ""},
+		{set, "MachineSet", annotations.HasPaused(set)},
+		{deployment, "MachineDeployment", workers.OfDeployment(deployment).Paused() != ""},
+		{s.cp, "RKE2ControlPlane", annotations.HasPaused(s.cp)},
+		{s.cluster, "Cluster", annotations.IsPaused(s.cluster, s.cluster)},
 	} {
-		if annotations.HasPaused(o) || ptr.Deref(o.specPaused, false) {
+		if o.isPaused {
 			f.Paused = o.kind + " " + o.GetName()
 		}
 		if !o.GetDeletionTimestamp().IsZero() {

@@ -23,6 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
@@ -176,9 +177,7 @@ func (c *Changer) Announce(ctx context.Context, s *Subject) error {
 	r, _ := RecordOf(s.Machine)
 	return c.patchMachine(ctx, s, func(m *clusterv1.Machine) {
 		r.at(model.StepAnnounce, model.ChangeSucceeded, "").store(m)
-		if _, skips := m.Annotations[clusterv1.MachineSkipRemediationAnnotation]; !skips {
-			m.Annotations[clusterv1.MachineSkipRemediationAnnotation] = ownMark
-		}
+		workers.SkipRemediation(&m.ObjectMeta, ownMark)
 		// The end of the restart would make an expired value recent again.
 		delete(m.Annotations, controlplanev1.PreviousConfigurationAnnotation)
 		if s.Previous != "" {
@@ -236,11 +235,7 @@ func (c *Changer) AllowRemediation(ctx context.Context, s *Subject) error {
 	return c.patchMachine(ctx, s, allowRemediation)
 }
 
-func allowRemediation(m *clusterv1.Machine) {
-	if SkipsRemediation(m) {
-		delete(m.Annotations, clusterv1.MachineSkipRemediationAnnotation)
-	}
-}
+func allowRemediation(m *clusterv1.Machine) { workers.AllowRemediation(&m.ObjectMeta, ownMark) }
 
 // patchMachine changes the Machine in one request. If nothing changes, no request is sent.
 func (c *Changer) patchMachine(ctx context.Context, s *Subject, change func(*clusterv1.Machine)) error {

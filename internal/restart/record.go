@@ -116,6 +116,9 @@ func restoresOnFailure(cp *controlplanev1.RKE2ControlPlane, sequence int) bool {
 	return sequence > 0 && desired.RestoresOnFailure(cp)
 }
 
+// MayRollBack reports whether the host goes back to its snapshot if the change fails.
+func (r ChangeRecord) MayRollBack() bool { return r.RestoresOnFailure && !r.Reversible }
+
 // OverdueAfter returns how long StepSwitch can last on a working host.
 func (r ChangeRecord) OverdueAfter() time.Duration {
 	longest := nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)

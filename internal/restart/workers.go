@@ -12,6 +12,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan/worker"
 )
@@ -26,7 +27,7 @@ func (r ChangeRecord) BelongsToRollout() bool { return r.OnlyRestart }
 func workersOf(machines []clusterv1.Machine) []*clusterv1.Machine {
 	var out []*clusterv1.Machine
 	for i := range machines {
-		if m := &machines[i]; desired.IsWorker(m) {
+		if m := &machines[i]; workers.IsConfigured(m) {
 			out = append(out, m)
 		}
 	}
@@ -49,10 +50,13 @@ func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.Wor
 	all := workersOf(machines)
 	var reboots, renewals []*clusterv1.Machine
 	for _, m := range all {
-		if !desired.IsLeftOut(m) && desired.IsRebootDue(s.ControlPlane, m, c.now()) && !mayHaveBooted(s.ControlPlane, m) {
+		if (workers.Worker{Machine: m}).Protected() != "" {
+			continue
+		}
+		if desired.IsRebootDue(s.ControlPlane, m, c.now()) && !mayHaveBooted(s.ControlPlane, m) {
 			reboots = append(reboots, m)
 		}
-		if !desired.IsLeftOut(m) && desired.IsWorkerRenewalDue(s.ControlPlane, m, c.now()) {
+		if desired.IsWorkerRenewalDue(s.ControlPlane, m, c.now()) {
 			renewals = append(renewals, m)
 		}
 	}
@@ -67,7 +71,8 @@ func (c *Changer) ObserveWorkers(ctx context.Context, s *scope.Scope) (model.Wor
 	return out, nil
 }
 
-// findNext completes a queue. Workers that seem to be fit come first.
+// findNext completes a queue. Workers that seem to be fit come first. Only its Node may show that a worker is protected, and
+// such a worker leaves the queue.
 func (c *Changer) findNext(ctx context.Context, s *scope.Scope, p model.RestartPurpose, due []*clusterv1.Machine, queue *model.WorkerQueue) {
 	var likely, others []*clusterv1.Machine
 	for _, m := range due {
@@ -77,15 +82,38 @@ func (c *Changer) findNext(ctx context.Context, s *scope.Scope, p model.RestartP
 			others = append(others, m)
 		}
 	}
-	for _, m := range slices.Concat(likely, others)[:min(len(due), maxCandidates)] {
-		blocked, canBegin := c.candidate(s, m, p).look(ctx).obstacle()
+	candidates := slices.Concat(likely, others)
+	for tried := 0; len(candidates) > 0 && tried < maxCandidates; tried++ {
+		w := c.candidate(s, candidates[0], p).look(ctx)
+		candidates = candidates[1:]
+		if w.described().Protected() != "" {
+			rest := c.withoutProtected(ctx, s, candidates)
+			queue.Left -= 1 + len(candidates) - len(rest)
+			candidates = rest
+			continue
+		}
+		blocked, canBegin := w.obstacle()
 		if canBegin {
-			queue.Next = m.Name
+			queue.Next = w.subject.Machine.Name
 			queue.Blocked = model.WorkerWait{}
 			return
 		}
 		queue.Blocked = cmp.Or(queue.Blocked, blocked)
 	}
+}
+
+// withoutProtected removes the workers that an annotation of their Node protects. If the Nodes can't be listed, all stay.
+func (c *Changer) withoutProtected(ctx context.Context, s *scope.Scope, machines []*clusterv1.Machine) []*clusterv1.Machine {
+	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
+	if err != nil || len(machines) == 0 {
+		return machines
+	}
+	nodes, _ := cluster.Workers(ctx)
+	protected := map[string]bool{}
+	for i := range nodes {
+		protected[nodes[i].Name] = workers.Worker{Node: &nodes[i]}.Protected() != ""
+	}
+	return slices.DeleteFunc(slices.Clone(machines), func(m *clusterv1.Machine) bool { return protected[m.Status.NodeRef.Name] })
 }
 
 // ErrWorkerChanged means that a worker can no longer begin its restart.
@@ -137,7 +165,7 @@ func (c *Changer) DriveWorkers(ctx context.Context, s *scope.Scope) error {
 // obstacle returns why a worker without a record can't begin. Holds and windows are left to the planner.
 func (w *rolloutWorker) obstacle() (_ model.WorkerWait, canBegin bool) {
 	f := w.Facts()
-	f.Update = worker.UpdateFacts{Mode: model.InPlaceRequire, Paused: w.pausedDeployment}
+	f.Update = worker.UpdateFacts{Mode: model.InPlaceRequire, Paused: w.described().Paused()}
 	d := worker.Next(f)
 	cause := map[worker.Blocker]model.WaitCause{worker.Pause: model.CauseHold, worker.Node: model.CauseUnhealthy}[d.Blocker]
 	if w.readErr != nil {

@@ -6,18 +6,16 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/input/window"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan/worker"
 )
@@ -32,8 +30,8 @@ type rolloutWorker struct {
 	// node is nil if the Node does not exist, or with a readErr.
 	node    *corev1.Node
 	readErr error
-	// pausedDeployment is why the MachineDeployment allows no restart, empty if it does.
-	pausedDeployment string
+	// group is nil without a MachineDeployment.
+	group *workers.Group
 	// delaysRenewal is set by Read.
 	delaysRenewal bool
 }
@@ -71,18 +69,8 @@ func (w *rolloutWorker) Read(ctx context.Context) error {
 
 // look reads the MachineDeployment and the Node.
 func (w *rolloutWorker) look(ctx context.Context) *rolloutWorker {
-	m := w.subject.Machine
-	if name := m.Labels[clusterv1.MachineDeploymentNameLabel]; name != "" {
-		md := &clusterv1.MachineDeployment{}
-		w.readErr = client.IgnoreNotFound(w.Client.Get(ctx, client.ObjectKey{Namespace: m.Namespace, Name: name}, md))
-		if w.readErr != nil {
-			return w
-		}
-		if annotations.HasPaused(md) || ptr.Deref(md.Spec.Paused, false) {
-			w.pausedDeployment = "MachineDeployment " + name + " is paused"
-		}
-	}
-	if w.subject.node() == "" {
+	w.group, w.readErr = workers.DeploymentOf(ctx, w.Client, w.subject.Machine)
+	if w.readErr != nil || w.subject.node() == "" {
 		return w
 	}
 	cluster, err := w.Clusters.Connect(ctx, w.scope.ClusterKey())
@@ -133,7 +121,7 @@ func (w *rolloutWorker) isDue() bool {
 
 // isWithdrawn reports whether the user no longer asks for the restart.
 func (w *rolloutWorker) isWithdrawn() bool {
-	if desired.IsLeftOut(w.subject.Machine) {
+	if w.described().Protected() != "" {
 		return true
 	}
 	if w.purpose() == model.ForReboot {
@@ -142,15 +130,12 @@ func (w *rolloutWorker) isWithdrawn() bool {
 	return !desired.RenewsWorkers(w.scope.ControlPlane)
 }
 
+func (w *rolloutWorker) described() workers.Worker {
+	return workers.Worker{Machine: w.subject.Machine, Node: w.node, Group: w.group}
+}
+
 func (w *rolloutWorker) frozen() string {
-	switch m := w.subject.Machine; {
-	case annotations.HasPaused(m):
-		return "the Machine is paused"
-	case !m.DeletionTimestamp.IsZero():
-		return "the Machine is being deleted"
-	default:
-		return ""
-	}
+	return cmp.Or(w.described().Frozen(), w.described().Leaving())
 }
 
 // rival names the update or the rotation that the host belongs to. Both come first, but an update may wait for
@@ -179,7 +164,7 @@ func (w *rolloutWorker) paused() string {
 	if op := w.scope.Operation; op.Is(record.Restores) || op.Rotating() != nil {
 		return fmt.Sprintf("%s %s is active", op.Kind, op.Name)
 	}
-	return w.pausedDeployment
+	return w.described().Paused()
 }
 
 func (w *rolloutWorker) closedWindow() string {
@@ -207,11 +192,7 @@ func (w *rolloutWorker) unfit() string {
 	if why := w.unready(); why != "" {
 		return why
 	}
-	_, own := w.node.Annotations[controlplanev1.CordonedAnnotation]
-	if cordoned := w.node.Spec.Unschedulable && !own; cordoned && w.purpose() == model.ForReboot {
-		return "Node " + w.node.Name + " is cordoned, and another tool may be about to reboot the host"
-	}
-	return ""
+	return w.described().Unfit()
 }
 
 // Do implements Worker.

@@ -32,7 +32,7 @@ func (w *rolloutWorker) isStuckBeforeRenewal(ctx context.Context) (bool, error) 
 			continue
 		}
 		tried++
-		if due.look(ctx).unfit()+due.pausedDeployment == "" {
+		if due.look(ctx).unfit()+due.described().Paused() == "" && due.isDue() {
 			return true, nil
 		}
 	}

@@ -76,7 +76,7 @@ func (r *Reconciler) verify(ctx context.Context, object *controlplanev1.RKE2Rest
 	} else if err != nil {
 		return 0, fmt.Errorf("failed to record the verified data: %w", err)
 	}
-	return recheckAfter, r.report(ctx, object, progressOf(s, op.Name, rec))
+	return recheckAfter, r.reportVerified(ctx, object, s, progressOf(s, op.Name, rec))
 }
 
 // attempt verifies the data once, unless there is a last failure. retry is the time until the next attempt, so that a

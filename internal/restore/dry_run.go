@@ -46,11 +46,11 @@ func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Rest
 	case cause != nil && !refused:
 		return retry, r.report(ctx, object, failed(cause))
 	case blocked && !refused && mayClearByItself:
-		return retry, r.report(ctx, object, dryRunResult(s, rec, controlplanev1.RestorePendingReason, problem))
+		return retry, r.reportVerified(ctx, object, s, dryRunResult(s, rec, controlplanev1.RestorePendingReason, problem))
 	case blocked:
-		return 0, r.report(ctx, object, dryRunResult(s, rec, controlplanev1.RestoreRefusedReason, problem))
+		return 0, r.reportVerified(ctx, object, s, dryRunResult(s, rec, controlplanev1.RestoreRefusedReason, problem))
 	default:
-		return 0, r.report(ctx, object, dryRunResult(s, rec, controlplanev1.RestoreDrillPassedReason, model.Wait{}))
+		return 0, r.reportVerified(ctx, object, s, dryRunResult(s, rec, controlplanev1.RestoreDrillPassedReason, model.Wait{}))
 	}
 }
 

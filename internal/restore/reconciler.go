@@ -130,7 +130,7 @@ func (r *Reconciler) follow(ctx context.Context, object *controlplanev1.RKE2Rest
 	} else if err != nil {
 		return 0, err
 	}
-	return recheckAfter, r.report(ctx, object, status)
+	return recheckAfter, r.reportVerified(ctx, object, s, status)
 }
 
 // isQueuedBehind reports whether a restore waits for the current operation, which may be nil. It does if that operation

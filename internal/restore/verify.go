@@ -79,6 +79,10 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request)
 		if err := v.open(ctx, s, facts, rec); err != nil {
 			return err
 		}
+		var err error
+		if rec.Workers, err = v.workerNodes(ctx, s, rec, facts.Nodes); err != nil {
+			return err
+		}
 		if host, onHost := b.(*disk.Disk); onHost {
 			return putOnHost(ctx, host, path, rec, facts)
 		}
@@ -126,7 +130,7 @@ func (v *Verifier) inspect(ctx context.Context, d data, use func(path string, fa
 // upload prepares the copy, and returns its size.
 func upload(ctx context.Context, b *bucket.Bucket, path string, rec *record.Record, facts file.Facts, dryRun bool) (int64, error) {
 	prepared := filepath.Join(filepath.Dir(path), "prepared")
-	if err := facts.Prepare(ctx, rec.Identity.Token, path, prepared); err != nil {
+	if err := facts.Prepare(ctx, rec.Identity.Token, file.Nodes{Removed: rec.Workers.Omitted}, path, prepared); err != nil {
 		return 0, err
 	}
 	info, err := os.Stat(prepared)
@@ -141,8 +145,9 @@ func upload(ctx context.Context, b *bucket.Bucket, path string, rec *record.Reco
 
 // putOnHost prepares the copy for the same server, and puts it beside the snapshot.
 func putOnHost(ctx context.Context, host *disk.Disk, path string, rec *record.Record, facts file.Facts) error {
+	nodes := file.Nodes{Stays: host.Node, Removed: rec.Workers.Omitted}
 	prepared := filepath.Join(filepath.Dir(path), "prepared")
-	if err := facts.PrepareForNode(ctx, rec.Identity.Token, host.Node, path, prepared); err != nil {
+	if err := facts.Prepare(ctx, rec.Identity.Token, nodes, path, prepared); err != nil {
 		return err
 	}
 	info, err := os.Stat(prepared)

@@ -21,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
@@ -148,7 +149,7 @@ func (w *Workers) Problem(ctx context.Context, s *scope.Scope, what model.Rotati
 	for i := range all.pools {
 		pool := &all.pools[i]
 		// A pool without data waits for the rotation.
-		if spec := &pool.Spec.Template.Spec; !pool.DeletionTimestamp.IsZero() || !desired.HasRKE2Config(spec) || spec.Bootstrap.DataSecretName == nil {
+		if spec := &pool.Spec.Template.Spec; !pool.DeletionTimestamp.IsZero() || !workers.HasRKE2Config(spec) || spec.Bootstrap.DataSecretName == nil {
 			continue
 		}
 		if problem := w.frozenData(ctx, pool); problem != "" {
@@ -185,7 +186,7 @@ func (w *Workers) frozenData(ctx context.Context, pool *clusterv1.MachinePool) s
 // config returns the RKE2Config that a spec references, an empty one if there is none.
 func (w *Workers) config(ctx context.Context, namespace string, spec *clusterv1.MachineSpec) (*bootstrapv1.RKE2Config, error) {
 	config, key := &bootstrapv1.RKE2Config{}, client.ObjectKey{Namespace: namespace, Name: spec.Bootstrap.ConfigRef.Name}
-	if !desired.HasRKE2Config(spec) {
+	if !workers.HasRKE2Config(spec) {
 		return config, nil
 	}
 	if err := w.Changer.Client.Get(ctx, key, config); client.IgnoreNotFound(err) != nil {

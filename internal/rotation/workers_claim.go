@@ -12,6 +12,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 )
@@ -23,18 +24,14 @@ const restartsMark = "drover: the worker restarts for a rotation"
 func (v *visit) claim(ctx context.Context, m *clusterv1.Machine) error {
 	return v.annotate(ctx, m, func(meta *metav1.ObjectMeta) {
 		metav1.SetMetaDataAnnotation(meta, controlplanev1.RotationAnnotation, v.s.Operation.Name)
-		if !metav1.HasAnnotation(*meta, clusterv1.MachineSkipRemediationAnnotation) {
-			metav1.SetMetaDataAnnotation(meta, clusterv1.MachineSkipRemediationAnnotation, restartsMark)
-		}
+		workers.SkipRemediation(meta, restartsMark)
 	})
 }
 
 func (w *Workers) unclaim(ctx context.Context, m *clusterv1.Machine) error {
 	return w.annotate(ctx, m, func(meta *metav1.ObjectMeta) {
 		delete(meta.Annotations, controlplanev1.RotationAnnotation)
-		if meta.Annotations[clusterv1.MachineSkipRemediationAnnotation] == restartsMark {
-			delete(meta.Annotations, clusterv1.MachineSkipRemediationAnnotation)
-		}
+		workers.AllowRemediation(meta, restartsMark)
 	})
 }
 

@@ -5,25 +5,21 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/restart"
-	"github.com/drover-project/drover/internal/version"
 )
 
 // worker is a Node with the objects that manage the Node. A Node that has joined by hand has neither.
@@ -34,8 +30,8 @@ type worker struct {
 	node    *corev1.Node
 	machine *clusterv1.Machine
 	pool    *clusterv1.MachinePool
-	// pausedGroup is the paused MachineDeployment or MachinePool, empty for none.
-	pausedGroup string
+	// group is the MachineDeployment or the pool, nil for none.
+	group *workers.Group
 	// copied is true if the provider ID may be that of another Node. The worker then has no Machine and no pool.
 	copied bool
 }
@@ -61,7 +57,7 @@ func (w *Workers) owners(ctx context.Context, s *scope.Scope) (*owners, error) {
 	o := &owners{changer: w.Changer, cluster: s.Cluster, byNode: map[string]*clusterv1.Machine{}, byHost: map[string]*clusterv1.Machine{}}
 	for i := range list.Items {
 		m := &list.Items[i]
-		if _, server := m.Labels[clusterv1.MachineControlPlaneLabel]; !server {
+		if workers.Is(m) {
 			o.machines = append(o.machines, m)
 			o.byNode[m.Status.NodeRef.Name] = m
 			o.byHost[m.Spec.ProviderID] = m
@@ -71,7 +67,7 @@ func (w *Workers) owners(ctx context.Context, s *scope.Scope) (*owners, error) {
 	return o, nil
 }
 
-// loadPools reads the pools once. The manager does not cache MachinePools.
+// loadPools reads the pools once.
 func (o *owners) loadPools(ctx context.Context) error {
 	if o.hasPools {
 		return nil
@@ -102,8 +98,10 @@ func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (
 		return n, nil
 	}
 	n.machine = cmp.Or(n.machine, o.byHost[node.Spec.ProviderID])
-	if n.machine != nil && desired.HasRKE2Config(&n.machine.Spec) {
-		return n, o.findPausedDeployment(ctx, &n)
+	if n.machine != nil && workers.HasRKE2Config(&n.machine.Spec) {
+		var err error
+		n.group, err = workers.DeploymentOf(ctx, o.changer.Client, n.machine)
+		return n, err
 	}
 	if err := o.loadPools(ctx); err != nil {
 		return n, err
@@ -113,53 +111,22 @@ func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (
 		listsProviderID := node.Spec.ProviderID != "" && slices.Contains(pool.Spec.ProviderIDList, node.Spec.ProviderID)
 		if listsProviderID || poolNames(pool, name) {
 			n.pool = pool
-			if annotations.HasPaused(pool) {
-				n.pausedGroup = "MachinePool " + pool.Name
-			}
+			n.group = workers.OfPool(pool)
 		}
 	}
 	return n, nil
 }
 
-func (o *owners) findPausedDeployment(ctx context.Context, n *worker) error {
-	key := client.ObjectKey{Namespace: n.machine.Namespace, Name: n.machine.Labels[clusterv1.MachineDeploymentNameLabel]}
-	if key.Name == "" {
-		return nil
-	}
-	md := &clusterv1.MachineDeployment{}
-	if err := o.changer.Client.Get(ctx, key, md); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("failed to read MachineDeployment %s: %w", key, err)
-	}
-	if annotations.HasPaused(md) || ptr.Deref(md.Spec.Paused, false) {
-		n.pausedGroup = "MachineDeployment " + md.Name
-	}
-	return nil
-}
-
-// spec returns the spec whose RKE2Config has bootstrapped the worker, nil for none.
-func (n worker) spec() *clusterv1.MachineSpec {
-	switch {
-	case n.machine != nil && desired.HasRKE2Config(&n.machine.Spec):
-		return &n.machine.Spec
-	case n.pool != nil && desired.HasRKE2Config(&n.pool.Spec.Template.Spec):
-		return &n.pool.Spec.Template.Spec
-	default:
-		return nil
-	}
+func (n worker) described() workers.Worker {
+	return workers.Worker{Machine: n.machine, Node: n.node, Group: n.group}
 }
 
 // exemption returns why rotations leave out the Node, empty if they do not.
 func (n worker) exemption() string {
-	_, skipped := n.node.Annotations[controlplanev1.SkipRotationAnnotation]
-	_, reportsFlags := n.node.Annotations["rke2.io/node-args"]
-	switch info := n.node.Status.NodeInfo; {
-	case skipped:
-		return "annotation skip-rotation"
-	case info.OperatingSystem == string(corev1.Windows):
-		return "Windows"
-	case n.node.Labels["type"] == "virtual-kubelet":
-		return "virtual"
-	case n.spec() == nil && !reportsFlags && !strings.Contains(info.KubeletVersion, "+rke2"):
+	switch w := n.described(); {
+	case w.Protected() != "":
+		return w.Protected()
+	case !w.RunsRKE2():
 		return "no RKE2"
 	case n.copied:
 		return copiedID
@@ -175,9 +142,7 @@ func (n worker) facts() engine.Facts {
 	f := engine.Facts{Purpose: model.ForRotation}
 	if m := n.machine; m != nil {
 		f.Rotation.HasMachine = true
-		if annotations.HasPaused(m) {
-			f.Frozen = "Machine " + m.Name + " is paused"
-		}
+		f.Frozen = n.described().Frozen()
 		if m.DeletionTimestamp.IsZero() && n.hasUpdate() {
 			f.Rival = "Machine " + m.Name + " has a change in place"
 		}
@@ -201,32 +166,17 @@ func (n worker) hasUpdate() bool {
 
 // unfit returns why the state of the worker allows no restart, empty if the state does.
 func (n worker) unfit() string {
-	switch {
-	case n.machine != nil && !n.machine.DeletionTimestamp.IsZero():
-		return "Machine " + n.machine.Name + " is being deleted"
-	case n.pausedGroup != "":
-		return n.pausedGroup + " is paused"
-	case n.unconfirmed() != "":
-		return "the status of " + n.unconfirmed() + " does not name the Node"
-	case !n.node.DeletionTimestamp.IsZero():
-		return "the Node is being deleted"
-	case !restart.IsReady(n.node):
-		return "the Node is not Ready"
-	case n.node.Spec.Unschedulable:
-		return "the Node is cordoned, and a restart could interrupt a drain"
-	default:
-		return ""
+	w, unconfirmed := n.described(), ""
+	if n.unconfirmed() != "" {
+		unconfirmed = "the status of " + n.unconfirmed() + " does not name the Node"
 	}
+	return cmp.Or(w.Leaving(), w.Paused(), unconfirmed, w.Unfit())
 }
 
 // change returns the restart of the worker. The release stays.
 func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error) {
-	in, release, spec := render.Input{Role: render.Worker}, n.node.Status.NodeInfo.KubeletVersion, n.spec()
+	in, release, spec := render.Input{Role: render.Worker}, n.described().Release(), n.described().Spec()
 	if spec != nil {
-		// A release can contain the kubelet of an earlier release with the same version of Kubernetes.
-		if _, err := version.Parse(spec.Version); err == nil && restart.Runs(n.node, spec.Version) {
-			release = spec.Version
-		}
 		config, err := v.config(ctx, v.s.Cluster.Namespace, spec)
 		if err != nil {
 			return hostchange.Change{}, err

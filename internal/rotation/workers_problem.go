@@ -27,8 +27,8 @@ func (n worker) waitOf(d engine.Decision) (model.WaitCause, string) {
 		return model.CauseHold, n.advise(d.Message, "End the pause")
 	case n.machine != nil && !n.machine.DeletionTimestamp.IsZero():
 		return model.CauseWork, n.advise(d.Message, "Wait")
-	case n.pausedGroup != "":
-		return model.CauseHold, n.advise(n.pausedGroup+" is paused", "End the pause")
+	case n.described().Paused() != "":
+		return model.CauseHold, n.advise(n.described().Paused(), "End the pause")
 	case d.Blocker != engine.Rival:
 		return model.CausePrerequisite, n.advise(d.Message, repairWorker)
 	}

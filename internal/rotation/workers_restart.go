@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
-	"sigs.k8s.io/cluster-api/util/annotations"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -246,7 +245,7 @@ func (t *workerRestart) end(ctx context.Context, outcome record.WorkerRestart) e
 			return err
 		}
 	}
-	if t.machine != nil && !annotations.HasPaused(t.machine) {
+	if t.described().Frozen() == "" {
 		if err := t.unclaim(ctx, t.machine); err != nil {
 			return err
 		}

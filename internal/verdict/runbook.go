@@ -33,6 +33,8 @@ func runbookOfSituation(w model.Wait, rule plan.Rule) string {
 	switch {
 	case w.Rule == plan.NeverAcceptInheritedNode:
 		return model.RunbookNodeRemains
+	case w.Rule == plan.UpgradeWorkersAfterServers && w.Cause == model.CauseHold:
+		return model.RunbookWorkerUpgrade
 	case joins && w.Offers(model.RemedyCheckInfrastructure) && w.Offers(model.RemedyRepairServer):
 		return model.RunbookBootstrapFails
 	case joins && w.Offers(model.RemedyCheckInfrastructure):
@@ -86,19 +88,20 @@ func runbookOfProblem(w model.Wait) string {
 
 // causeRunbooks are the pages for causes that are the same problem under every rule.
 var causeRunbooks = map[model.WaitCause]string{
-	model.CauseDrain:        model.RunbookStuckDrain,
-	model.CauseHostDeletion: model.RunbookHostNotDeleted,
-	model.CauseWindow:       model.RunbookWindows,
-	model.CauseQueue:        model.RunbookRolloutSlots,
-	model.CauseTopology:     model.RunbookRolloutWaits,
-	model.CauseWave:         model.RunbookWaveStopped,
-	model.CauseWorker:       model.RunbookWorkerStranded,
-	model.CauseHold:         model.RunbookHold,
-	model.CauseForeignHook:  model.RunbookForeignHook,
-	model.CauseUnhealthy:    model.RunbookUnhealthyServers,
-	model.CauseHealth:       model.RunbookCheckFails,
-	model.CauseUnreachable:  model.RunbookUnreachable,
-	model.CauseEndpoint:     model.RunbookEndpointDown,
-	model.CauseQuorumLost:   model.RunbookQuorumLost,
-	model.CauseAlarm:        model.RunbookAlarm,
+	model.CauseDrain:              model.RunbookStuckDrain,
+	model.CauseHostDeletion:       model.RunbookHostNotDeleted,
+	model.CauseWindow:             model.RunbookWindows,
+	model.CauseQueue:              model.RunbookRolloutSlots,
+	model.CauseTopology:           model.RunbookRolloutWaits,
+	model.CauseWave:               model.RunbookWaveStopped,
+	model.CauseWorker:             model.RunbookWorkerStranded,
+	model.CauseWorkersUnavailable: model.RunbookWorkersUnavailable,
+	model.CauseHold:               model.RunbookHold,
+	model.CauseForeignHook:        model.RunbookForeignHook,
+	model.CauseUnhealthy:          model.RunbookUnhealthyServers,
+	model.CauseHealth:             model.RunbookCheckFails,
+	model.CauseUnreachable:        model.RunbookUnreachable,
+	model.CauseEndpoint:           model.RunbookEndpointDown,
+	model.CauseQuorumLost:         model.RunbookQuorumLost,
+	model.CauseAlarm:              model.RunbookAlarm,
 }

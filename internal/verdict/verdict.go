@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // State is the verdict in one word. The values are part of the API.
@@ -17,7 +18,7 @@ type State string
 
 // The states.
 const (
-	// Settled means that the desired servers exist, and are healthy.
+	// Settled means that the desired servers exist and are healthy, and that the workers are available.
 	Settled State = "Settled"
 	// Progressing means that something is under way, or that a problem is new and may pass.
 	Progressing State = "Progressing"
@@ -93,11 +94,16 @@ func Judge(in Input) Result {
 	if in.SpecChanged {
 		j.Last = j.keptForNewSpec()
 	}
-	out := Result{Waits: slices.Concat(in.Decision.Waits, j.workerWaits())}
+	stranded, unavailable := j.workerWaits(), j.ofUnavailableWorkers()
+	out := Result{Waits: slices.Concat(in.Decision.Waits, stranded, make([]model.Wait, len(unavailable)))}
 	ofPlanner, ofWorkers := out.Waits[:len(in.Decision.Waits)], out.Waits[len(in.Decision.Waits):]
+	for i := range unavailable {
+		w := &ofWorkers[len(stranded)+i]
+		*w, unavailable[i].wait = *unavailable[i].wait, w
+	}
 	out.NewServer = j.followNewServer()
 	concerns := slices.Concat(j.ofEtcd(), j.ofRefusal(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(ofPlanner), j.ofRestarts(), j.ofServers(), j.ofContact())
-	concerns = append(concerns, j.ofWaits(ofWorkers)...) // last, so that a worker hides no other problem
+	concerns = slices.Concat(concerns, j.ofWaits(ofWorkers[:len(stranded)]), unavailable) // last, so that a worker hides no other problem
 	out.Timers = j.timers(concerns)
 
 	var problems []Verdict
@@ -267,6 +273,8 @@ func IsPlanned(c model.WaitCause) bool {
 
 // isIdle reports whether Drover changes no server now, and is not about to.
 func (j *judge) isIdle() bool {
-	works := func(w model.Wait) bool { return !IsPlanned(w.Cause) && w.Cause != model.CauseHold }
+	works := func(w model.Wait) bool {
+		return !IsPlanned(w.Cause) && w.Cause != model.CauseHold && w.Rule != plan.UpgradeWorkersAfterServers
+	}
 	return j.Decision.Action == nil && !slices.ContainsFunc(j.Decision.Waits, works)
 }

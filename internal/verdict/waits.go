@@ -23,6 +23,10 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 	for i := range waits {
 		w := &waits[i]
 		c := concern{subject: string(w.Cause), cause: w.Cause, wait: w, proven: w.NeedsOperator, neverStalls: j.onlyDelaysRequest(w)}
+		if w.Rule == plan.UpgradeWorkersAfterServers {
+			out = append(out, j.forGroup(c)...)
+			continue
+		}
 		switch w.Cause {
 		case model.CauseUnhealthy:
 			for _, b := range w.Blockers {

@@ -21,7 +21,7 @@ func (j *judge) workerWaits() []model.Wait {
 			continue
 		}
 		message := fmt.Sprintf("worker Machine %s is unreachable and knows no existing server: the worker joined at %s, "+
-			"and all servers were replaced after its last report", worker.Machine, worker.JoinedAt)
+			"and all servers were replaced or got another address after its last report", worker.Machine, worker.JoinedAt)
 		unblock := "delete the worker Machine"
 		if worker.JoinURL != "" {
 			unblock += ", or set `server: " + worker.JoinURL + "` on its host and restart rke2-agent"

@@ -44,6 +44,11 @@ func (m *Member) See(spec Settings, s Sample, soak time.Duration) {
 		_, isPending := s.Running[name]
 		return isPending && s.Waits
 	})
+	// A release has to soak on the workers too. Workers that have kept an older version for long hold no other change.
+	if version := m.field(Version); s.Complete && s.WorkersLag != "" && version.Value != version.Soaked {
+		s.Complete = false
+		s.Detail = s.WorkersLag
+	}
 	m.Watch.see(s, m.Record.Revision, soak)
 	m.Record.seeWatch(&m.Watch, s.At, soak)
 	m.Paused = false

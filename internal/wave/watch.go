@@ -21,7 +21,7 @@ const (
 	Unhealthy
 	// Unreachable means that the workload cluster could not be read.
 	Unreachable
-	// Progressing means that only an ordinary rollout of a checked workload keeps the control plane from being Healthy.
+	// Progressing means that only an ordinary rollout of a checked workload, or a worker that restarts or joins, keeps the control plane from being Healthy.
 	Progressing
 )
 
@@ -38,6 +38,8 @@ type Sample struct {
 	IsStep bool
 	// Complete is true if no change is pending, and the control plane has released its rollout slot.
 	Complete bool
+	// WorkersLag is why workers keep an older version than the servers, empty if none do.
+	WorkersLag string
 	// Watched is true if the observation was made for a later wave.
 	Watched bool
 	Health  Health

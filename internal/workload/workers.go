@@ -29,6 +29,12 @@ func JoinedAt(node *corev1.Node) string {
 	return ""
 }
 
+// IsAgent reports whether RKE2 has last started as an agent on the host of a Node.
+func IsAgent(node *corev1.Node) bool {
+	var args []string
+	return json.Unmarshal([]byte(node.Annotations["rke2.io/node-args"]), &args) == nil && len(args) > 0 && args[0] == "agent"
+}
+
 // Workers returns the Nodes that are no servers, without their largest parts: the images and the managed fields.
 func (c *Cluster) Workers(ctx context.Context) ([]corev1.Node, error) {
 	nodes, err := List(ctx, c.client, &corev1.NodeList{}, func(node *corev1.Node) bool {

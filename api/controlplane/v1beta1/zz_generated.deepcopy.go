@@ -223,6 +223,11 @@ func (in *RKE2ControlPlaneStatus) DeepCopyInto(out *RKE2ControlPlaneStatus) {
 		(*in).DeepCopyInto(*out)
 	}
 	in.CertificatesExpireAt.DeepCopyInto(&out.CertificatesExpireAt)
+	if in.Workers != nil {
+		in, out := &in.Workers, &out.Workers
+		*out = new(controlplanev1beta2.WorkersStatus)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.WorkerCertificates != nil {
 		in, out := &in.WorkerCertificates, &out.WorkerCertificates
 		*out = new(controlplanev1beta2.WorkerCertificatesStatus)

@@ -2775,6 +2775,50 @@ spec:
                     maxLength: 253
                     type: string
                 type: object
+              workers:
+                description: workers counts the workers, and names the groups that
+                  lag behind the servers. If not set, the cluster has no workers.
+                properties:
+                  available:
+                    description: available is the number of workers that Cluster API
+                      counts as available.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  desired:
+                    description: desired is the number of workers that should exist.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  lagging:
+                    description: |-
+                      lagging are the first groups that have an older version than the servers, and do not get the version from Drover
+                      or Cluster API.
+                    items:
+                      description: LaggingGroup is a group of workers that keeps an
+                        older version than the servers.
+                      properties:
+                        kind:
+                          description: kind is MachineDeployment or MachinePool.
+                          maxLength: 63
+                          type: string
+                        message:
+                          description: message has the version of the group, and why
+                            the version stays.
+                          maxLength: 1024
+                          type: string
+                        name:
+                          description: name is the name of the group.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
             type: object
         type: object
     served: true

@@ -15,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/nodes"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/rotation"
 	"github.com/drover-project/drover/internal/workload"
@@ -33,6 +34,8 @@ type Options struct {
 	Changer *restart.Changer
 	// Workers restarts workers for rotations. The observer needs the same one. Nil means a new one.
 	Workers *rotation.Workers
+	// Nodes looks after the Nodes of workers. The observer needs the same one. Nil means a new one.
+	Nodes *nodes.Keeper
 	// Slots offers the rollout slots. Nil means that there is no limit.
 	Slots *rolloutlimit.Queue
 	// Recorder receives an event on the control plane for each action, refusal and
@@ -61,6 +64,9 @@ func New(o Options) *Actor {
 	}
 	if o.Workers == nil {
 		o.Workers = &rotation.Workers{Changer: o.Changer, Connector: o.Connector, Recorder: o.Recorder}
+	}
+	if o.Nodes == nil && o.Connector != nil {
+		o.Nodes = &nodes.Keeper{Client: o.Client, Live: o.Live, Clusters: o.Connector.Clusters, Recorder: o.Recorder, Now: o.Now}
 	}
 	return &Actor{Options: o}
 }
@@ -139,6 +145,9 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 	case model.FinishDeletion:
 		return a.finishDeletion(ctx, s)
 	case model.StartRestore:
+		if err := a.Nodes.Protect(ctx, s); err != nil {
+			return refuseIfOutdated(err)
+		}
 		return a.recordRestore(ctx, s, act.Restore, record.Started, "")
 	case model.RefuseRestore:
 		return a.recordRestore(ctx, s, act.Restore, record.Refused, act.Why)
@@ -157,6 +166,8 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 		return a.takeSlot(ctx, s, observed)
 	case model.ReleaseSlot:
 		return a.releaseSlot(ctx, s, observed)
+	case model.UpgradeWorkers:
+		return a.upgradeWorkers(ctx, s, act)
 	case model.PrepareWorker:
 		return refuseIfOutdated(a.Changer.PrepareWorker(ctx, s, act.Machine, act.Purpose))
 	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:

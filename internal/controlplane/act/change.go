@@ -24,6 +24,8 @@ import (
 // and restarts no server.
 func (a *Actor) Continue(ctx context.Context, s *scope.Scope) error {
 	errs := []error{a.rotations().Continue(ctx, s), a.restores().KeepIdentity(ctx, s), a.Changer.DriveWorkers(ctx, s)}
+	a.Nodes.Continue(ctx, s)
+	a.fillMissingVersions(ctx, s)
 	for _, name := range s.Names() {
 		before, _ := restart.RecordOf(s.Machines[name])
 		if s.Paused() || annotations.HasPaused(s.Machines[name]) {
@@ -69,7 +71,12 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 		subject = restart.Server(s, act.Machine)
 		prepared, _ := restart.RecordOf(subject.Machine)
 		_, to := a.states(s, subject, prepared.Purpose(), prepared.Restart, prepared.Version)
-		err = a.Changer.Switch(ctx, subject, to)
+		if prepared.MayRollBack() {
+			err = a.Nodes.Protect(ctx, s)
+		}
+		if err == nil {
+			err = a.Changer.Switch(ctx, subject, to)
+		}
 	case model.AllowRemediation:
 		subject = restart.Server(s, act.Machine)
 		err = a.Changer.AllowRemediation(ctx, subject)

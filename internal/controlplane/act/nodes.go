@@ -12,8 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/nodeowner"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
@@ -53,8 +54,9 @@ func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, observed 
 	}
 	return a.patchNamedNode(ctx, s, observed.Machines[i].NodeName, func(node *corev1.Node) {
 		restart.RemoveMarks(node)
-		if _, left := node.Annotations[controlplanev1.LeavingMachineAnnotation]; left {
+		if nodeowner.Marked(node) != "" {
 			node.Spec.Unschedulable = false
+			delete(node.Annotations, controlplanev1.FirstMachineAnnotation)
 			delete(node.Annotations, controlplanev1.LeavingMachineAnnotation)
 		}
 	})
@@ -63,7 +65,7 @@ func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, observed 
 // resetRestoredWorkers removes the marks and tasks of workers that restarted when the snapshot was taken.
 func (a *Actor) resetRestoredWorkers(ctx context.Context, s *scope.Scope) error {
 	machines, err := s.AllMachines(ctx, a.Client)
-	if err != nil || !slices.ContainsFunc(machines, func(m clusterv1.Machine) bool { return desired.IsWorker(&m) }) {
+	if err != nil || !slices.ContainsFunc(machines, func(m clusterv1.Machine) bool { return workers.IsConfigured(&m) }) {
 		return err
 	}
 	session, err := a.open(ctx, s)

@@ -66,8 +66,8 @@ func problems(cp *controlplanev1.RKE2ControlPlane, observed *model.Observation) 
 	mode := inPlaceMode(cp)
 	needsReplacement := func(m model.Machine) bool { return len(m.ReplacementReasons) > 0 }
 	fallsBackToReplacement := mode == model.InPlacePrefer && slices.ContainsFunc(observed.Machines, needsReplacement)
-	onlyReboots := observed.HasRestartAfterChanges() && !observed.HasOutdated()
-	replaces := (mode == model.InPlaceNever && !onlyReboots) || fallsBackToReplacement
+	changesNoServer := observed.HasWorkAfterChanges() && !observed.HasOutdated()
+	replaces := (mode == model.InPlaceNever && !changesNoServer) || fallsBackToReplacement
 	if replaces && cp.Spec.MaxSurgeOrDefault() == 0 && cp.Spec.ReplicasOrDefault() == 1 {
 		out = append(out, "maxSurge of the rollout strategy is 0, and the replacement of the only server would delete all data: "+
 			"set maxSurge to 1, and provide a second host for the rollout")

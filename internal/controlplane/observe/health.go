@@ -33,6 +33,8 @@ type healthReading struct {
 type healthyPeriod struct {
 	// restarts changes with each restart of a container, and servers as serverStates describes.
 	restarts, servers string
+	// workers changes with each step of the workers towards the version, once the servers are done.
+	workers string
 }
 
 // health reads the health during a rollout, and while a later wave depends on it. An idle control plane costs no request.
@@ -62,7 +64,7 @@ func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, o
 	}
 	isDisturbed := func(m model.Machine) bool { return !observed.IsUndisturbed(&m) }
 	if len(failing) == 0 && !slices.ContainsFunc(observed.Machines, isDisturbed) {
-		out.period = &healthyPeriod{restarts: restarts.Digest(), servers: serverStates(s, w, observed.Machines)}
+		out.period = &healthyPeriod{restarts: restarts.Digest(), servers: serverStates(s, w, observed.Machines), workers: workerStates(&observed)}
 	}
 	return out
 }
@@ -120,4 +122,12 @@ func serverStates(s *scope.Scope, w workloadView, machines []model.Machine) stri
 	}
 	slices.Sort(states)
 	return strings.Join(states, " ")
+}
+
+// workerStates lets the time of health begin again after a group of workers has got the version.
+func workerStates(observed *model.Observation) string {
+	if g := observed.Workers.InStage(model.GroupUpgrading); g != nil && !observed.HasOutdated() {
+		return g.Title()
+	}
+	return ""
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/nodes"
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/rotation"
 	"github.com/drover-project/drover/internal/snapshot/storage"
@@ -39,6 +40,8 @@ type Options struct {
 	Storage *storage.Storage
 	// Workers remembers the workers that a rotation restarts, and must be the same as in the Actor. Nil means that nothing is remembered about workers.
 	Workers *rotation.Workers
+	// Nodes looks after the Nodes of workers, and must be the same as in the Actor. Nil means that nothing does.
+	Nodes *nodes.Keeper
 	// DryRuns is a client of the management cluster, which gets only dry runs of the writes that an operation needs after
 	// its start. Nil means that no write is tried.
 	DryRuns client.Client
@@ -113,6 +116,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	if err := o.workerRestarts(ctx, s, &observed); err != nil {
 		return model.Observation{}, err
 	}
+	observed.Workers = o.workerGroups(ctx, s, &observed)
 	observed.ControlPlane.Problems = problems(s.ControlPlane, &observed)
 	observed.ControlPlane.Initialized = observed.ControlPlane.Initialized || w.hasServer()
 	observed.ControlPlane.NetworkOptional = networkOptional(s, w)

@@ -13,12 +13,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/nodeowner"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
-// findInherited marks the Machines that have the Node of a removed server (ADR 37).
+// findInherited marks the Machines that have the Node of a removed server or worker (ADR 37).
 func findInherited(s *scope.Scope, w workloadView, observed *model.Observation) {
 	for i := range observed.Machines {
 		m := &observed.Machines[i]
@@ -77,21 +78,16 @@ func (o *Observer) previousNodes(ctx context.Context, s *scope.Scope, w workload
 }
 
 func (o *Observer) previousNode(ctx context.Context, s *scope.Scope, node *corev1.Node) (model.PreviousNode, bool) {
-	left := node.Annotations[controlplanev1.LeavingMachineAnnotation]
-	last := cmp.Or(node.Annotations[clusterv1.MachineAnnotation], left)
+	last := cmp.Or(nodeowner.Last(node), nodeowner.Marked(node))
 	if last == "" || s.Machines[last] != nil || s.Foreign[last] != nil {
 		return model.PreviousNode{}, false
 	}
-	out := model.PreviousNode{
-		Name: node.Name, Machine: cmp.Or(left, last), Reports: readyOf(node) != model.ConditionUnknown, Deleting: !node.DeletionTimestamp.IsZero(),
+	// A Node keeps the labels of a server when a worker takes it. Package nodes looks after that worker.
+	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: last}, &clusterv1.Machine{}); !apierrors.IsNotFound(err) {
+		return model.PreviousNode{}, false
 	}
-	// A Node keeps the labels of a server when a worker takes it.
-	err := o.Client.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: last}, &clusterv1.Machine{})
-	if !apierrors.IsNotFound(err) {
-		out.Machine = left
-		out.Worker = last
-		wasServer := left != "" || node.Annotations[controlplanev1.EtcdRemovedNodeNameAnnotation] != ""
-		return out, err == nil && wasServer
+	out := model.PreviousNode{
+		Name: node.Name, Machine: nodeowner.Of(node), Reports: readyOf(node) != model.ConditionUnknown, Deleting: !node.DeletionTimestamp.IsZero(),
 	}
 	if !out.Reports {
 		out.ResourceVersion = node.ResourceVersion

@@ -10,13 +10,15 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/supervisor"
@@ -24,13 +26,6 @@ import (
 
 // maxUnreachableWorkers limits the requests of one observation.
 const maxUnreachableWorkers = 10
-
-// IsUnreachableWorker reports whether the Machine controller has found that the Node of a worker no longer reports.
-func IsUnreachableWorker(m *clusterv1.Machine) bool {
-	_, isServer := m.Labels[clusterv1.MachineControlPlaneLabel]
-	isJoinedWorker := !isServer && m.DeletionTimestamp.IsZero() && m.Status.NodeRef.IsDefined()
-	return isJoinedWorker && conditions.GetReason(m, clusterv1.MachineNodeReadyCondition) == clusterv1.MachineNodeReadyUnknownReason
-}
 
 // strandedWorkers returns the unreachable workers that depend on the servers that they know. The workload cluster gets
 // no request while all workers report. A worker that can't be read is left out.
@@ -40,7 +35,7 @@ func (o *Observer) strandedWorkers(ctx context.Context, s *scope.Scope, w worklo
 		client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy) != nil {
 		return nil
 	}
-	machines := slices.DeleteFunc(list.Items, func(m clusterv1.Machine) bool { return !IsUnreachableWorker(&m) })
+	machines := slices.DeleteFunc(list.Items, func(m clusterv1.Machine) bool { return !workers.IsUnreachable(&m) })
 	slices.SortFunc(machines, func(a, b clusterv1.Machine) int { return strings.Compare(a.Name, b.Name) })
 	found := make([]*model.StrandedWorker, min(len(machines), maxUnreachableWorkers))
 	var wg sync.WaitGroup
@@ -73,8 +68,12 @@ func strandedWorker(ctx context.Context, s *scope.Scope, w workloadView, m *clus
 	out := &model.StrandedWorker{Machine: m.Name, JoinedAt: joinedAt}
 	for _, name := range s.Names() {
 		server := w.nodes[s.Machines[name].Status.NodeRef.Name]
+		wasThere := server != nil && !server.CreationTimestamp.After(seen)
+		if wasThere && len(s.Machines) == 1 && !server.CreationTimestamp.After(node.CreationTimestamp.Time) {
+			wasThere = !addressesHaveChanged(ctx, w, seen) // the worker has joined at a previous address of this server
+		}
 		// A new server may have the address of a previous one.
-		if address.Belongs(joinedAt, s.Machines[name]) || (server != nil && !server.CreationTimestamp.After(seen)) {
+		if address.Belongs(joinedAt, s.Machines[name]) || wasThere {
 			out.Knows = append(out.Knows, name)
 		}
 	}
@@ -108,11 +107,26 @@ func lastReport(ctx context.Context, c client.Reader, node *corev1.Node) (time.T
 	if client.IgnoreNotFound(c.Get(ctx, client.ObjectKey{Namespace: corev1.NamespaceNodeLease, Name: node.Name}, lease)) != nil {
 		return time.Time{}, false
 	}
-	last := node.CreationTimestamp.Time // a kubelet creates its Lease some seconds after its Node
-	for _, entry := range lease.ManagedFields {
-		if entry.Time != nil && entry.Time.After(last) {
-			last = entry.Time.Time
+	last := lastWrite(lease, node.CreationTimestamp.Time) // a kubelet creates its Lease some seconds after its Node
+	return last, !last.IsZero()
+}
+
+// lastWrite returns when the API server has last written an object, and at least since.
+func lastWrite(o client.Object, since time.Time) time.Time {
+	for _, entry := range o.GetManagedFields() {
+		if entry.Time != nil && entry.Time.After(since) {
+			since = entry.Time.Time
 		}
 	}
-	return last, !last.IsZero()
+	return since
+}
+
+// addressesHaveChanged reports whether the addresses of the servers were written since a time of the API server.
+// Agents learn the addresses from the EndpointSlice kubernetes (k3s-io/k3s: pkg/agent/tunnel).
+func addressesHaveChanged(ctx context.Context, w workloadView, since time.Time) bool {
+	ctx, cancel := workload.ForCalls(ctx, 1)
+	defer cancel()
+	servers := &discoveryv1.EndpointSlice{}
+	err := w.session.Workload.Client().Get(ctx, client.ObjectKey{Namespace: metav1.NamespaceDefault, Name: "kubernetes"}, servers)
+	return err == nil && lastWrite(servers, since).After(since)
 }

@@ -66,7 +66,9 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 		return yes(kind, controlplanev1.RollingOutReason, withHeld(r.reboots(), held))
 	}
 	// The Cluster shows this condition, and a tool that waits for the Cluster must see the last health check.
-	if c := r.Observation.ControlPlane; outdated == 0 && c.Slot == model.SlotTaken && !c.Deleting {
+	// While the workers follow, the Cluster shows the condition of their groups.
+	awaitsHealth := r.Observation.ControlPlane.Slot == model.SlotTaken && !r.UpgradesWorkers
+	if outdated == 0 && awaitsHealth && !r.Observation.ControlPlane.Deleting {
 		return yes(kind, controlplanev1.RollingOutReason, withHeld("All Machines are up-to-date, and the rollout ends when the health has lasted", held))
 	}
 	if outdated == 0 || r.Observation.ControlPlane.Deleting {

@@ -40,6 +40,8 @@ type Input struct {
 	Restarts []string
 	// ReplacementReasons are the reasons why a Machine can't be changed in place, by Machine name.
 	ReplacementReasons map[string][]string
+	// UpgradesWorkers is true if the servers are done, and the rollout has come to the version of the workers.
+	UpgradesWorkers bool
 	// Held are the waits that block all rollouts.
 	Held []model.Wait
 	// LastContact is when the workload cluster was last observed, zero for never.
@@ -93,6 +95,7 @@ func Make(in Input) Report {
 	status.Etcd = r.etcdStatus()
 	status.CertificatesExpireAt = r.certificatesExpireAt()
 	status.WorkerCertificates = in.WorkerCertificates.DeepCopy()
+	status.Workers = r.workers()
 	status.Rollout = r.rollout()
 	others := r.conditions()
 	r.verdict = r.judge(others)

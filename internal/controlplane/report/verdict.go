@@ -34,9 +34,8 @@ func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
 	const kind = controlplanev1.ReconcilingCondition
 	unhealthy := r.unhealthy(others)
 	stalled := r.stalled()
-	onlyWorkersWait := r.Decision.Settled() && r.verdict.Cause == model.CauseWorker
 	// A canary that was rolled back stops later waves. It still counts as reconciled, or the rollback could never succeed.
-	onlyOthersWait := r.Decision.Rule == plan.StopLaterWaves || r.onlyRequestWaits() || onlyWorkersWait
+	onlyOthersWait := r.Decision.Rule == plan.StopLaterWaves || r.onlyRequestWaits() || r.isOnlyAboutWorkers()
 	if r.verdict.State == verdict.Settled || (unhealthy == "" && onlyOthersWait) {
 		return append(others, no(kind, controlplanev1.ReconciledReason, ""), stalled)
 	}

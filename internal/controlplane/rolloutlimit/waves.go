@@ -114,13 +114,21 @@ func sample(s *scope.Scope, o Outcome) wave.Sample {
 		Rests: slices.Contains(lastingWaits, o.Decision.Rule), NeedsOperator: o.Problem != "" && o.Decision.Rule != plan.HoldRollout,
 		HasBegun: desired.HasSlot(s.ControlPlane), IsStep: isStep(s),
 		Waits:    observed.ControlPlane.Slot == model.SlotQueued || observed.ControlPlane.Slot == model.SlotOffered,
-		Complete: runsSpec && !desired.HasSlot(s.ControlPlane),
+		Complete: runsSpec && !desired.HasSlot(s.ControlPlane) && !observed.Workers.AreFollowing(),
+	}
+	if lagging := observed.LaggingGroups(); len(lagging) > 0 {
+		out.WorkersLag = lagging[0].Wait.Message
 	}
 	hasProblem := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return observed.IsUnhealthy(&m) || observed.Unreachable(&m) })
 	why := plan.Unhealthy(*observed)
 	switch {
 	case observed.ControlPlane.Initialized && !observed.WorkloadObserved():
 		out.Health = wave.Unreachable
+	case observed.Workers.AreDown:
+		out.Health = wave.Unhealthy
+		out.Detail = observed.Workers.Unavailable()
+	case why == "" && lacksWorkers(observed):
+		out.Health = wave.Progressing
 	case !observed.Watched && (why == "" || !hasProblem):
 		out.Health = wave.NotChecked
 	case why == "":
@@ -137,12 +145,21 @@ func sample(s *scope.Scope, o Outcome) wave.Sample {
 	case o.Problem != "":
 		out.Detail = o.Problem
 	case out.Complete:
+	case o.Decision.Rule == plan.UpgradeWorkersAfterServers:
+		out.Detail = "its workers do not have the version yet"
 	case out.Rests && len(o.Decision.Waits) > 0:
 		out.Detail = o.Decision.Waits[0].Message
 	default: // the steps of a rollout would change the waits of all later waves
 		out.Detail = ""
 	}
 	return out
+}
+
+// lacksWorkers reports whether workers are not known to be available. If that lasts, the verdict needs an operator.
+func lacksWorkers(s *model.Observation) bool {
+	w := &s.Workers
+	isUnavailable := w.Unavailable() != "" && !s.ControlPlane.NetworkOptional
+	return isUnavailable || w.Unread != "" || len(w.WithoutNode) > 0
 }
 
 // isStep reports whether Cluster API takes the control plane to the version of its topology through this version.

@@ -57,9 +57,8 @@ type Upkeep struct {
 	// Now is the clock.
 	Now func() time.Time
 
-	// expiries schedules the reads of certificates by Machine, passwordRuns the
-	// deletion of node passwords by Cluster.
-	expiries, passwordRuns schedule
+	// expiries schedules the reads of certificates by Machine.
+	expiries schedule
 	// addressReads schedules the reads of Nodes' addresses by Machine.
 	addressReads schedule
 	// lockOutTries schedules the attempts with the kubeconfig of an unreachable cluster, by Cluster.
@@ -116,7 +115,6 @@ func steps() []step {
 		{does: "update the metadata of RKE2Configs", run: (*Upkeep).configs},
 		{does: "update the annotations of Nodes", run: (*Upkeep).nodes},
 		{does: "record when the servers' certificates expire", run: (*Upkeep).certificates},
-		{does: "delete the passwords of Nodes that no longer exist", run: (*Upkeep).passwords},
 		{does: "update the settings of etcd snapshots", run: (*Upkeep).snapshots},
 		{does: "record when the workers' certificates expire", run: (*Upkeep).workerCertificates},
 	}

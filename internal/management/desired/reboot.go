@@ -3,10 +3,8 @@ package desired
 import (
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
-	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 )
@@ -66,30 +64,6 @@ func RebootAssumedUntil(cp *controlplanev1.RKE2ControlPlane, machines []clusterv
 func IsRebootDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, now time.Time) bool {
 	at := RebootAt(cp, m)
 	return !at.IsZero() && !at.After(now)
-}
-
-// IsWorker reports whether a Machine is a worker that stays, and has an RKE2Config of its own.
-func IsWorker(m *clusterv1.Machine) bool { return staysAsWorker(m) && HasRKE2Config(&m.Spec) }
-
-func staysAsWorker(m *clusterv1.Machine) bool {
-	_, isServer := m.Labels[clusterv1.MachineControlPlaneLabel]
-	return !isServer && m.DeletionTimestamp.IsZero()
-}
-
-// HasRKE2Config reports whether the spec of a Machine, or of the machines of a pool, references an RKE2Config.
-func HasRKE2Config(spec *clusterv1.MachineSpec) bool {
-	ref := spec.Bootstrap.ConfigRef
-	return ref.APIGroup == bootstrapv1.GroupVersion.Group && ref.Kind == "RKE2Config"
-}
-
-func runsWindows(m *clusterv1.Machine) bool {
-	return m.Status.NodeInfo != nil && m.Status.NodeInfo.OperatingSystem == string(corev1.Windows)
-}
-
-// IsLeftOut reports whether a worker neither reboots nor renews its certificates.
-func IsLeftOut(m *clusterv1.Machine) bool {
-	_, skipped := m.Annotations[controlplanev1.SkipRestartAnnotation]
-	return skipped || runsWindows(m)
 }
 
 // RenewsWorkers reports whether the spec asks for the restart of workers whose certificates are due.

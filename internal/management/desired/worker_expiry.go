@@ -1,13 +1,13 @@
 package desired
 
 import (
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 // WorkerCertificatesExpiry returns when the certificates of a worker expire, as Drover has last read from its kubelet.
@@ -20,19 +20,15 @@ func WorkerCertificatesExpiry(m *clusterv1.Machine) (time.Time, bool) {
 // IsWatchedWorker reports whether Drover watches the certificates of a Machine as those of a worker: the Machine has
 // joined with RKE2, does not run Windows, and is not being deleted.
 func IsWatchedWorker(m *clusterv1.Machine) bool {
-	if !staysAsWorker(m) {
+	if !workers.Stays(m) {
 		return false
 	}
 	// A move to another management cluster keeps the date, and loses the status for a while.
 	if _, recorded := WorkerCertificatesExpiry(m); recorded {
 		return true
 	}
-	if !m.Status.NodeRef.IsDefined() || runsWindows(m) {
-		return false
-	}
-	// The Machines of a MachinePool have no RKE2Config.
-	info := m.Status.NodeInfo
-	return HasRKE2Config(&m.Spec) || (info != nil && strings.Contains(info.KubeletVersion, "+rke2"))
+	w := workers.Worker{Machine: m}
+	return m.Status.NodeRef.IsDefined() && !w.RunsWindows() && w.RunsRKE2()
 }
 
 // WorkerCertificates summarizes the recorded dates of the watched workers among the Machines, nil for no such worker.

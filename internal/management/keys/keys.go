@@ -28,6 +28,7 @@ const (
 	Restore           Kind = "RKE2Restore"
 	Rotation          Kind = "RKE2Rotation"
 	machineDeployment Kind = "MachineDeployment"
+	machinePool       Kind = "MachinePool"
 	workerNode        Kind = "Node of a worker"
 )
 

@@ -108,7 +108,7 @@ func OfCluster(c *clusterv1.Cluster) []Finding {
 		out = append(out, inTemplate(path.Child("workers", "machineDeployments").Index(i).Child("metadata"), d.Metadata, machineDeployment, Config)...)
 	}
 	for i, p := range topology.Workers.MachinePools {
-		out = append(out, inTemplate(path.Child("workers", "machinePools").Index(i).Child("metadata"), p.Metadata, Config)...)
+		out = append(out, inTemplate(path.Child("workers", "machinePools").Index(i).Child("metadata"), p.Metadata, machinePool, Config)...)
 	}
 	return out
 }

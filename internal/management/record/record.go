@@ -107,8 +107,18 @@ type Data struct {
 	// OtherCluster and NewerSnapshot are as in the status of an RKE2Restore.
 	OtherCluster  string `json:"otherCluster,omitzero"`
 	NewerSnapshot string `json:"newerSnapshot,omitzero"`
+	// Workers are the Nodes of workers in the data, nil if unknown.
+	Workers *WorkerNodes `json:"workers,omitzero"`
 	// ChangedSecrets are the Secrets of the cluster that had other values than the data at the verification.
 	ChangedSecrets []string `json:"changedSecrets,omitzero"`
+}
+
+// WorkerNodes are the Nodes of workers in the data of a restore.
+type WorkerNodes struct {
+	// Restored has the Machine of each Node of the copy, empty for none.
+	Restored map[string]string `json:"restored,omitzero"`
+	// Omitted are the Nodes that the copy lacks, because their Machines were gone at the verification.
+	Omitted []string `json:"omitted,omitzero"`
 }
 
 // Identity is what the servers of the cluster shared at the time of the data.

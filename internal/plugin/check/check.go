@@ -24,6 +24,7 @@ const (
 	Hosts        Name = "hosts"
 	Budgets      Name = "budgets"
 	TaskPods     Name = "task-pods"
+	Workers      Name = "workers"
 	WorkerSkew   Name = "worker-skew"
 	EtcdVersion  Name = "etcd-version"
 	EtcdAlarms   Name = "etcd-alarms"
@@ -52,6 +53,7 @@ var checks = []struct {
 		"Only warns if the drain has a time limit, or if the worker may change in place without a drain."},
 	{TaskPods, (*upgrade).taskPods, "Blocked if a Node that is changed in place is full, or if a quota or a policy refuses or breaks the task's pod in a dry run. " +
 		"Unknown if a policy changes the pod in another way (docs/node-tasks.md)."},
+	{Workers, (*upgrade).workers, "Blocked if no worker is available. Warns if Cluster API calls a group unavailable, or a worker waits for its Node."},
 	{WorkerSkew, (*upgrade).workerSkew, "Blocked if a kubelet would be newer than the servers, or more than three minor versions older."},
 	{EtcdVersion, withEtcd((*upgrade).etcdVersion), "Blocked if a member is too old for the new etcd (docs/operate/etcd-upgrade.md)."},
 	{EtcdAlarms, withEtcd((*upgrade).etcdAlarms), "Blocked if a member has an alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)."},

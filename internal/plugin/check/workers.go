@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -11,6 +12,28 @@ import (
 // maxSkew is the number of minor versions that a kubelet may be older than an API server. Cluster API's check
 // KubernetesVersionSkew has the same limit, but compares specs.
 const maxSkew = 3
+
+func (u *upgrade) workers() []Finding {
+	w := &u.Observation.Workers
+	switch {
+	case w.Unread != "":
+		return unknown(w.Unread)
+	case w.Desired == 0:
+		return orPassed(nil, "the cluster has no workers with Machines")
+	case w.Available == 0:
+		return []Finding{finding(Blocked, "no worker is available (%d desired)", w.Desired).advise("repair the workers (" + model.RunbookWorkersUnavailable + ")")}
+	}
+	var found []Finding
+	for _, g := range w.Groups {
+		if g.Unavailable != "" {
+			found = append(found, finding(Warning, "%s", g.Unavailable))
+		}
+	}
+	for _, worker := range w.WithoutNode {
+		found = append(found, finding(Warning, "Machine %s waits for its Node: %s", worker.Machine, worker.Problem))
+	}
+	return orPassed(found, "%d of %d workers are available", w.Available, w.Desired)
+}
 
 func (u *upgrade) workerSkew() []Finding {
 	if !u.Kubelets.Known {

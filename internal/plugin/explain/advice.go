@@ -49,11 +49,11 @@ func (e Explanation) adviseByVerdict(s model.Observation, d model.Decision, j ju
 		return keepMachines(a.next, "end the pause; do not delete a paused Machine, which may be moving to another management cluster")
 	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
 		return advice{next: a.next, options: []string{"ask the owner of the hook", "if the owner is gone permanently: kubectl annotate machine NAME ANNOTATION-"}}
-	case v.Cause == model.CauseWorker:
+	case isAboutWorkers(v.Cause):
 		var options []string
 		for _, w := range j.workerWaits {
 			for _, b := range w.Blockers {
-				options = append(options, w.Machine+": "+b.Unblock)
+				options = append(options, b.Name+": "+b.Unblock)
 			}
 		}
 		return advice{next: "Drover does not wait for the worker", options: options}

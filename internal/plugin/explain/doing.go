@@ -66,7 +66,7 @@ func withoutChange(e Explanation) string {
 		return "the servers are ready"
 	case e.Verdict == nil, e.Verdict.Cause == model.CauseUnhealthy:
 		return steps[model.CauseUnhealthy]
-	case e.Verdict.Cause == model.CauseWorker, e.Verdict.Cause == model.CausePrerequisite:
+	case isAboutWorkers(e.Verdict.Cause), e.Verdict.Cause == model.CausePrerequisite:
 		return problems[e.Verdict.Cause]
 	default:
 		return "finishing"

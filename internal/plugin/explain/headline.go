@@ -15,44 +15,48 @@ const HeadlineWidth = 80
 
 // steps describe the waits that end without an operator.
 var steps = map[model.WaitCause]string{
-	model.CauseJoin:         "a new server is starting",
-	model.CauseDrain:        "a Node is being drained",
-	model.CauseHostDeletion: "a host is being deleted",
-	model.CauseWindow:       "no maintenance window is open",
-	model.CauseQueue:        "other clusters come first",
-	model.CauseTopology:     "the topology sets the version",
-	model.CauseUnhealthy:    "a server is not healthy",
-	model.CauseHealth:       "a health check does not pass",
-	model.CauseUnreachable:  "a server does not respond",
-	model.CauseEndpoint:     "the endpoint is not ready",
-	model.CauseFailing:      "a failed step is repeated",
+	model.CauseJoin:               "a new server is starting",
+	model.CauseDrain:              "a Node is being drained",
+	model.CauseHostDeletion:       "a host is being deleted",
+	model.CauseWindow:             "no maintenance window is open",
+	model.CauseQueue:              "other clusters come first",
+	model.CauseTopology:           "the topology sets the version",
+	model.CauseUnhealthy:          "a server is not healthy",
+	model.CauseHealth:             "a health check does not pass",
+	model.CauseUnreachable:        "a server does not respond",
+	model.CauseEndpoint:           "the endpoint is not ready",
+	model.CauseFailing:            "a failed step is repeated",
+	model.CauseWorkersUnavailable: unavailableWorkers,
 }
 
 // problems describe the waits that need an operator.
 var problems = map[model.WaitCause]string{
-	model.CauseJoin:         "a new server does not join",
-	model.CauseDrain:        "a drain does not end",
-	model.CauseHostDeletion: "a deletion does not end",
-	model.CauseHold:         "a hold or a pause stops the change",
-	model.CauseConfirmation: "a loss or a downtime is not confirmed",
-	model.CauseForeignHook:  "a foreign hook stops a deletion",
-	model.CausePrerequisite: "an object or a setting is missing or wrong",
-	model.CauseUnhealthy:    "a server is unhealthy",
-	model.CauseHealth:       "the cluster fails a health check",
-	model.CauseUnreachable:  "the cluster or a server is unreachable",
-	model.CauseEndpoint:     "the control-plane endpoint is not ready",
-	model.CauseQuorumLost:   "etcd has lost quorum",
-	model.CauseAlarm:        "etcd has an alarm",
-	model.CauseOverdue:      "a step takes too long",
-	model.CauseFailing:      "a step keeps failing",
-	model.CauseFailed:       "a step has failed",
-	model.CauseWave:         "a wave has stopped the change",
-	model.CauseQueue:        "a wave has stopped the change",
-	model.CauseWorker:       "a worker can't find the servers",
+	model.CauseJoin:               "a new server does not join",
+	model.CauseDrain:              "a drain does not end",
+	model.CauseHostDeletion:       "a deletion does not end",
+	model.CauseHold:               "a hold or a pause stops the change",
+	model.CauseConfirmation:       "a loss or a downtime is not confirmed",
+	model.CauseForeignHook:        "a foreign hook stops a deletion",
+	model.CausePrerequisite:       "an object or a setting is missing or wrong",
+	model.CauseUnhealthy:          "a server is unhealthy",
+	model.CauseHealth:             "the cluster fails a health check",
+	model.CauseUnreachable:        "the cluster or a server is unreachable",
+	model.CauseEndpoint:           "the control-plane endpoint is not ready",
+	model.CauseQuorumLost:         "etcd has lost quorum",
+	model.CauseAlarm:              "etcd has an alarm",
+	model.CauseOverdue:            "a step takes too long",
+	model.CauseFailing:            "a step keeps failing",
+	model.CauseFailed:             "a step has failed",
+	model.CauseWave:               "a wave has stopped the change",
+	model.CauseQueue:              "a wave has stopped the change",
+	model.CauseWorker:             "a worker can't find the servers",
+	model.CauseWorkersUnavailable: unavailableWorkers,
 }
 
+const unavailableWorkers = "workers are not available"
+
 // namedByMessage are the causes whose messages describe the problem, and not the step that waits.
-var namedByMessage = []model.WaitCause{model.CauseHold, model.CausePrerequisite, model.CauseUnhealthy, model.CauseFailed}
+var namedByMessage = []model.WaitCause{model.CauseHold, model.CausePrerequisite, model.CauseUnhealthy, model.CauseFailed, model.CauseWorkersUnavailable}
 
 // ordinary are the causes that each healthy change has.
 var ordinary = []model.WaitCause{
@@ -70,6 +74,9 @@ func NeedsYou(w model.Wait, blocker string) string {
 	problem := cmp.Or(problems[w.Cause], "a step does not end")
 	if awaitsUnfitWorker(w) {
 		problem = unfitWorker
+	}
+	if w.Rule == plan.UpgradeWorkersAfterServers && w.Cause == model.CauseOverdue {
+		problem = "the upgrade of the workers makes no progress"
 	}
 	var candidates []string
 	if slices.Contains(namedByMessage, w.Cause) && w.Message != "" {

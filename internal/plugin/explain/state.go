@@ -22,7 +22,7 @@ type judgment struct {
 	verdict *verdict.Verdict
 	waits   []Wait
 	objects []BlockingObject
-	// workerWaits are the warnings about workers that know no server that stays.
+	// workerWaits are the warnings about workers that are unavailable, or know no server that stays.
 	workerWaits []model.Wait
 }
 
@@ -67,8 +67,13 @@ func (e Explanation) judgeByVerdict(in Input, d model.Decision, waits []Wait, ob
 		waits[i].NeedsOperator = state == Blocked && needsOperator(w.Wait)
 	}
 	markStuck(in.Observation, waits, objects)
-	workerWaits := slices.DeleteFunc(own.Waits, func(w model.Wait) bool { return w.Cause != model.CauseWorker })
+	workerWaits := slices.DeleteFunc(own.Waits, func(w model.Wait) bool { return !isAboutWorkers(w.Cause) })
 	return judgment{state: state, verdict: &v, waits: waits, objects: objects, workerWaits: workerWaits}
+}
+
+// isAboutWorkers reports whether a cause is one that no rule of the planner waits for.
+func isAboutWorkers(c model.WaitCause) bool {
+	return c == model.CauseWorker || c == model.CauseWorkersUnavailable
 }
 
 // markStuck marks the blocking objects and blockers of the waits that need an operator, and no others.

@@ -21,6 +21,7 @@ const (
 	colVersion      = "VERSION"
 	colUpdated      = "UPDATED"
 	colReady        = "READY"
+	colWorkers      = "WORKERS"
 	colTolerance    = "TOL"
 	colSlot         = "PLACE"
 	colFleet        = "FLEET"
@@ -33,9 +34,9 @@ const (
 )
 
 func (t *Table) columns() []string {
-	out := []string{colName, colState, colVersion, colUpdated, colTolerance, colSnapshot, colCert, colSince, colMessage}
+	out := []string{colName, colState, colVersion, colUpdated, colWorkers, colTolerance, colSnapshot, colCert, colSince, colMessage}
 	if t.Wide {
-		out = []string{colName, colControlPlane, colState, colVersion, colUpdated, colReady, colTolerance, colSlot, colSnapshot, colCert, colSince, colRule, colMessage}
+		out = []string{colName, colControlPlane, colState, colVersion, colUpdated, colReady, colWorkers, colTolerance, colSlot, colSnapshot, colCert, colSince, colRule, colMessage}
 	}
 	if t.hasWaves {
 		out = slices.Insert(out, slices.Index(out, colState)+1, colWave)
@@ -75,6 +76,9 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	}
 	if c.Replicas.Current > 0 {
 		all[colReady] = fmt.Sprintf("%d/%d", c.Replicas.Ready, c.Replicas.Current)
+	}
+	if w := c.Workers; w != nil {
+		all[colWorkers] = fmt.Sprintf("%d/%d", w.Available, w.Desired)
 	}
 	switch {
 	case c.FailureTolerance == nil:

@@ -12,6 +12,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // Cluster is the summary of one control plane. Texts may contain any character.
@@ -51,6 +52,8 @@ type Cluster struct {
 	Version  string                    `json:"version"`
 	Versions []clusterv1.StatusVersion `json:"versions,omitzero"`
 	Replicas Replicas                  `json:"replicas"`
+	// Workers is nil if the manager reports no workers.
+	Workers *controlplanev1.WorkersStatus `json:"workers,omitzero"`
 	// FailureTolerance is the number of etcd voters that can fail: negative without quorum, nil if unknown.
 	FailureTolerance *int32 `json:"failureTolerance,omitzero"`
 	// HasSlot is true while the rollout has one of a limited number of rollout slots.
@@ -98,7 +101,8 @@ func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
 // CanRotate reports whether the status shows the desired number of healthy servers. A rotation also begins between two
 // servers of a rollout, and a warning does not prevent it.
 func (c Cluster) CanRotate() bool {
-	return slices.Contains([]State{Ready, AtRisk, Held, WindowClosed, Queued, Waiting, RollingOut, Blocked}, c.State) &&
+	onlyWorkersFail := c.State == Unhealthy && c.Rule == plan.RequireAvailableWorkers
+	return (onlyWorkersFail || slices.Contains([]State{Ready, AtRisk, Held, WindowClosed, Queued, Waiting, RollingOut, Blocked}, c.State)) &&
 		c.Replicas.Current == c.Replicas.Desired && reader{cp: c.Object, replicas: c.Replicas}.unhealthy().state == ""
 }
 
@@ -118,7 +122,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 		Replicas: Replicas{
 			Desired: cp.Spec.ReplicasOrDefault(), Current: ptr.Deref(s.Replicas, 0), Ready: ptr.Deref(s.ReadyReplicas, 0),
 		},
-		CertificatesExpireAt: firstExpiry(s), WorkerCertificates: s.WorkerCertificates,
+		CertificatesExpireAt: firstExpiry(s), WorkerCertificates: s.WorkerCertificates, Workers: s.Workers,
 	}
 	if s.ObservedGeneration >= cp.Generation {
 		c.Replicas.UpToDate = s.UpToDateReplicas

@@ -261,6 +261,8 @@ func (r reader) blocked() reading {
 		return reading{}
 	case model.WaitCause(v.Cause) == model.CauseHold:
 		return r.wait(Held)
+	case model.WaitCause(v.Cause) == model.CauseWorkersUnavailable:
+		return r.wait(Unhealthy)
 	case model.WaitCause(v.Cause) != model.CauseUnhealthy, slices.ContainsFunc(r.cp.Status.Waits, isCause):
 		return r.wait(Blocked)
 	case len(r.cp.Status.Waits) > 0: // the conditions also list the servers that join or leave
@@ -288,7 +290,7 @@ func (r reader) changing() reading {
 		return r.wait(Rotating)
 	case plan.Of(rule).Activity == plan.Rotating: // no server has restarted yet
 		return cmp.Or(r.unhealthy(), r.wait(Rotating))
-	case is(controlplanev1.RollingOutCondition):
+	case is(controlplanev1.RollingOutCondition), rule == plan.UpgradeWorkersAfterServers:
 		return r.wait(RollingOut)
 	case is(controlplanev1.ScalingUpCondition), is(controlplanev1.ScalingDownCondition), n.Current != n.Desired:
 		return r.wait(Scaling)

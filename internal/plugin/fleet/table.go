@@ -80,7 +80,7 @@ func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
 	}
 	shorten(colNamespace, leastName)
 	shorten(colName, leastName+len("-0000"))
-	for _, column := range []string{colRule, colControlPlane, colSlot, colReady, colCert, colSnapshot, colTolerance, colVersion, colSince, colFleet, colWave} {
+	for _, column := range []string{colRule, colControlPlane, colSlot, colReady, colCert, colSnapshot, colTolerance, colWorkers, colVersion, colSince, colFleet, colWave} {
 		if i := slices.Index(columns, column); i >= 0 && excess > 0 {
 			columns = slices.Delete(columns, i, i+1)
 			excess = excess - widths[column] - len(gap)

@@ -41,7 +41,8 @@ var columnMeanings = map[string]string{
 	colVersion: `The desired version. Before "->" is the lowest other version of a server. 1.36.3 is v1.36.3+rke2r1, and 1.36.3r2 is v1.36.3+rke2r2.`,
 	colUpdated: "Up-to-date servers / desired servers. A replacement counts once the outdated server is gone. " +
 		`"-" until the manager has reported on the current spec.`,
-	colReady: "Ready servers / current servers. Only with -o wide.",
+	colReady:   "Ready servers / current servers. Only with -o wide.",
+	colWorkers: `Available workers / desired workers, as Cluster API counts them. "-" without workers.`,
 	colTolerance: `Failure tolerance: how many etcd voters can fail before quorum is lost. "lost" without quorum, "?" if unknown. ` +
 		`"-" means an external datastore, no server yet, or a manager that does not report status.etcd.`,
 	colSlot:     "Whether the rollout has a rollout slot. Only with -o wide.",

@@ -77,8 +77,14 @@ func (c *Cluster) noteBackup() {
 	}
 }
 
-// noteWorkers points out workers that lag behind idle servers. The state is only about the servers. owner may be nil.
+// noteWorkers points out workers that lag behind the servers. Some users want that, so it is no warning. owner may be nil.
 func (c *Cluster) noteWorkers(owner *clusterv1.Cluster) {
+	if c.Workers != nil && len(c.Workers.Lagging) > 0 {
+		for _, g := range c.Workers.Lagging {
+			c.Notes = append(c.Notes, g.Message)
+		}
+		return
+	}
 	isIdle := c.State == Ready || c.State == AtRisk
 	if !isIdle || owner == nil || owner.Status.Workers == nil {
 		return

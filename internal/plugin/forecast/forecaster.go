@@ -172,6 +172,7 @@ func (f *forecaster) look() model.Observation {
 	s.ControlPlane.HealthPolicy = model.HealthPolicy{}
 	s.PreviousNodes = nil
 	s.WorkerRestarts = model.WorkerRestarts{} // the totals have the workers
+	s.Workers = model.Workers{}
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot

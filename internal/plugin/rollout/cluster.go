@@ -1,5 +1,5 @@
-// Package rollout upgrades, reboots, holds and resumes clusters for an operator. The package writes only versions, times
-// and holds, as a user could with kubectl. The manager and Cluster API carry out every step.
+// Package rollout upgrades, reboots, holds and resumes clusters for an operator. The package writes only versions, times,
+// annotations and holds, as a user could with kubectl. The manager and Cluster API carry out every step.
 package rollout
 
 import (
@@ -8,13 +8,13 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plugin/operate"
 )
 
@@ -25,7 +25,7 @@ type cluster struct {
 	object *clusterv1.Cluster
 	plane  *controlplanev1.RKE2ControlPlane
 	// groups are sorted by kind and name.
-	groups []group
+	groups []*workers.Group
 	// machines are read on demand.
 	machines []clusterv1.Machine
 }
@@ -120,28 +120,17 @@ func readWithWorkers(ctx context.Context, r client.Reader, keys []client.ObjectK
 	if err != nil {
 		return nil, err
 	}
-	deployments, pools := &clusterv1.MachineDeploymentList{}, &clusterv1.MachinePoolList{}
-	if err := r.List(ctx, deployments, covering(keys)...); err != nil {
-		return nil, fmt.Errorf("failed to list MachineDeployments: %w", err)
+	all, err := workers.List(ctx, r, covering(keys)...)
+	if err != nil {
+		return nil, err
 	}
-	if err := r.List(ctx, pools, covering(keys)...); err != nil && !meta.IsNoMatchError(err) {
-		return nil, fmt.Errorf("failed to list MachinePools: %w", err)
-	}
-	groups := map[client.ObjectKey][]group{}
-	add := func(cluster string, g group) {
-		if g.GetDeletionTimestamp().IsZero() {
-			key := client.ObjectKey{Namespace: g.GetNamespace(), Name: cluster}
-			groups[key] = append(groups[key], g)
-		}
-	}
-	for i, d := range deployments.Items {
-		add(d.Spec.ClusterName, deploymentGroup(&deployments.Items[i]))
-	}
-	for i, p := range pools.Items {
-		add(p.Spec.ClusterName, poolGroup(&pools.Items[i]))
+	groups := map[client.ObjectKey][]*workers.Group{}
+	for _, g := range all {
+		key := client.ObjectKey{Namespace: g.GetNamespace(), Name: g.Cluster}
+		groups[key] = append(groups[key], g)
 	}
 	for _, c := range clusters {
-		c.groups = slices.SortedFunc(slices.Values(groups[c.key]), func(a, b group) int { return cmp.Compare(a.title(), b.title()) })
+		c.groups = groups[c.key]
 	}
 	return clusters, nil
 }

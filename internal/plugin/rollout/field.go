@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/management/fieldowner"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -21,8 +21,6 @@ type field struct {
 	title string
 	path  []string
 	value string
-	// keptByTopology is true for workers: their topology applies the version that they have, until it upgrades them itself.
-	keptByTopology bool
 }
 
 // serverField returns the field that sets the version of the servers.
@@ -33,18 +31,11 @@ func (c *cluster) serverField() field {
 	return field{object: c.plane, title: "RKE2ControlPlane " + c.plane.Name, path: []string{"spec", "version"}, value: c.plane.Spec.Version}
 }
 
-func (g group) field() field {
-	return field{object: g.Object, title: g.title(), path: []string{"spec", "template", "spec", "version"}, value: g.version, keptByTopology: g.belongsToTopology()}
-}
-
 func (f field) String() string { return strings.Join(f.path, ".") + " of " + f.title }
 
 // instruction returns what to change in the place of the field, empty if no tool would set the field back.
 func (f field) instruction(target version.Version) string {
-	if f.keptByTopology {
-		return ""
-	}
-	owner := cmp.Or(sourceOf(f.object), ownerOf(f.object, f.path...))
+	owner := fieldowner.Of(f.object, f.path...)
 	if owner == "" {
 		return ""
 	}

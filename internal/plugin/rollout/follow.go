@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/drover-project/drover/internal/plugin/explain"
 )
 
 // readPatience is how long the management cluster may be unreachable. A cluster that manages itself is, for a while.
@@ -52,7 +50,7 @@ func (u *Upgrade) follow(ctx context.Context, keys []client.ObjectKey) error {
 	}
 }
 
-// round advances each cluster that has not ended.
+// round reads each cluster that has not ended.
 func (u *Upgrade) round(ctx context.Context, keys []client.ObjectKey, latest map[client.ObjectKey]progress) error {
 	clusters, err := readWithWorkers(ctx, u.Client, keys)
 	if err != nil {
@@ -66,7 +64,7 @@ func (u *Upgrade) round(ctx context.Context, keys []client.ObjectKey, latest map
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		p, err := u.advance(ctx, c, len(keys) == 1)
+		p, err := u.progressOf(ctx, c, len(keys) == 1)
 		if err != nil {
 			failure = err
 			continue
@@ -105,19 +103,9 @@ func (u *Upgrade) end(all []progress, clusters int) error {
 }
 
 func (u *Upgrade) writeEnd(all []progress) {
-	unset, goesOn := 0, len(all) == 0
-	for _, p := range all {
-		if p.stage != stopped && p.stage != done {
-			unset += len(u.unset(p))
-			goesOn = true
-		}
-	}
-	if !goesOn {
-		return
-	}
-	u.Console.Line("")
-	u.Console.Line("The version stays set. Run the same command again to follow the upgrade.")
-	if unset > 0 {
-		u.Console.Line("Without the command, the old version stays in %s of workers.", explain.Plural(unset, "group"))
+	goesOn := func(p progress) bool { return p.stage != stopped && p.stage != done }
+	if len(all) == 0 || slices.ContainsFunc(all, goesOn) {
+		u.Console.Line("")
+		u.Console.Line("The upgrade of the servers and the workers goes on without the command. Run the same command again to follow it.")
 	}
 }

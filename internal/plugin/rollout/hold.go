@@ -14,6 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/fieldowner"
 	"github.com/drover-project/drover/internal/plugin/operate"
 )
 
@@ -79,11 +80,11 @@ func (h Holder) Resume(ctx context.Context, keys []client.ObjectKey) error {
 func (c *cluster) ownedHolds() []string {
 	var out []string
 	if _, isSet := c.plane.Annotations[controlplanev1.HoldRolloutAnnotation]; isSet {
-		if owner := ownerOf(c.plane, "metadata", "annotations", controlplanev1.HoldRolloutAnnotation); owner != "" {
+		if owner := fieldowner.OfField(c.plane, "metadata", "annotations", controlplanev1.HoldRolloutAnnotation); owner != "" {
 			out = append(out, fmt.Sprintf("remove the annotation %s of RKE2ControlPlane %s in %s", controlplanev1.HoldRolloutAnnotation, c.plane.Name, owner))
 		}
 	}
-	if owner := ownerOf(c.plane, "spec", "rollout", "hold"); owner != "" && ptr.Deref(c.plane.Spec.Rollout.Hold, false) {
+	if owner := fieldowner.OfField(c.plane, "spec", "rollout", "hold"); owner != "" && ptr.Deref(c.plane.Spec.Rollout.Hold, false) {
 		out = append(out, fmt.Sprintf("remove spec.rollout.hold of RKE2ControlPlane %s in %s", c.plane.Name, owner))
 	}
 	return out

@@ -3,20 +3,19 @@ package rollout
 import (
 	"cmp"
 	"context"
-	"errors"
-	"net/http"
 	"slices"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
+	"github.com/drover-project/drover/internal/version"
 )
 
 // managerPatience lets the manager report on the command's own write, also if the clock of the workstation is ahead.
@@ -46,10 +45,8 @@ type progress struct {
 	problem, message string
 	// help are commands and links for the problem.
 	help []string
-	// pending are the groups of workers that are not done.
-	pending []group
 	// leftOut are the groups that keep another version.
-	leftOut []group
+	leftOut []*workers.Group
 }
 
 func (p progress) needing(s stage, problem, message string, help ...string) progress {
@@ -57,9 +54,8 @@ func (p progress) needing(s stage, problem, message string, help ...string) prog
 	return p
 }
 
-// advance returns the progress of a cluster. When the servers are settled, the first group of workers that is not done
-// gets the version. An earlier write would keep Cluster API from repairing and scaling the workers while the servers wait.
-func (u *Upgrade) advance(ctx context.Context, c *cluster, showsMachines bool) (progress, error) {
+// progressOf returns the progress of a cluster, and only reads.
+func (u *Upgrade) progressOf(ctx context.Context, c *cluster, showsMachines bool) (progress, error) {
 	p := progress{cluster: c, stage: upgradingServers}
 	if missing := c.missing(); missing != "" {
 		return p.needing(stopped, "Stopped: the cluster is deleted.", missing), nil
@@ -68,56 +64,88 @@ func (u *Upgrade) advance(ctx context.Context, c *cluster, showsMachines bool) (
 		return p.needing(stopped, "Stopped: the cluster has got another version.", f.String()+" is now "+f.value), nil
 	}
 	row := fleet.Describe(c.object, c.plane, time.Now())
-	serversAreDone := row.Version == u.target().String() && (row.State == fleet.Ready || row.State == fleet.AtRisk)
-	if changed, found := u.sortGroups(&p); found {
-		return p.needing(stopped, "Stopped: the workers have got another version.", changed.field().String()+" is now "+changed.version), nil
-	}
-	if showsMachines || (serversAreDone && len(p.pending) > 0) {
+	isSettled := row.Version == u.target().String() && (row.State == fleet.Ready || row.State == fleet.AtRisk)
+	if showsMachines || (isSettled && len(c.groups) > 0) {
 		if err := c.readMachines(ctx, u.Client); err != nil {
 			return p, err
 		}
 	}
-	p.pending = slices.DeleteFunc(p.pending, func(g group) bool { return g.isDone(u.target(), c.machines) })
-	switch {
-	case !serversAreDone:
-		return u.ofServers(p, row), nil
-	case len(p.pending) == 0:
-		p.stage = done
-		if len(p.leftOut) > 0 {
-			p.message = "left out: " + titles(p.leftOut)
-		}
-		return p, nil
-	default:
-		p.stage = upgradingWorkers
-		return u.advanceWorkers(ctx, p)
-	}
-}
-
-// sortGroups sets the pending groups, and those that are left out. The result is a group to which someone else has given
-// another version: the command does not undo that.
-func (u *Upgrade) sortGroups(p *progress) (changed group, found bool) {
-	target := u.target().String()
-	for _, g := range p.groups {
-		expected, isConfirmed := u.expected[g.GetUID()]
-		// A topology may pass through other versions.
-		mayPass := g.belongsToTopology() && expected != target
-		switch {
-		case g.version == target:
-			u.expected[g.GetUID()] = target
-			p.pending = append(p.pending, g)
-		case isConfirmed && g.version != expected && !mayPass:
-			return g, true
-		case isConfirmed && g.leftOut(u.target(), p.object.Spec.Topology) == "":
-			p.pending = append(p.pending, g)
-		default:
+	for _, g := range c.groups {
+		switch course, reason := c.courseOf(g, u.target()); course {
+		case workers.SetBack:
+			return p.needing(stopped, "Stopped: the workers have got another version.", g.Title()+" "+reason), nil
+		case workers.LeftOut, workers.Deferred, workers.LacksConsent:
 			p.leftOut = append(p.leftOut, g)
+		default:
 		}
 	}
-	return group{}, false
+	if isSettled {
+		return u.ofSettled(p), nil
+	}
+	if hasServers(row, u.target()) && u.hasWorkLeft(c, row) {
+		p.stage = upgradingWorkers
+	}
+	return u.byVerdict(p, row), nil
 }
 
-// ofServers repeats the verdict of the manager. A warning, such as an overdue snapshot, stops no upgrade.
-func (u *Upgrade) ofServers(p progress, row fleet.Cluster) progress {
+// hasServers reports whether exactly the desired servers exist, and have the version.
+func hasServers(row fleet.Cluster, target version.Version) bool {
+	n := row.Replicas
+	return row.Version == target.String() && n.Updated() == n.Desired && n.Current == n.Desired && n.Ready == n.Desired
+}
+
+// hasWorkLeft reports whether a group has yet to get the version, or the manager waits for workers.
+func (u *Upgrade) hasWorkLeft(c *cluster, row fleet.Cluster) bool {
+	isDue := func(g *workers.Group) bool {
+		course, _ := c.courseOf(g, u.target())
+		return course == workers.ByDrover || course == workers.ByTopology
+	}
+	return slices.ContainsFunc(c.groups, isDue) || row.Rule == plan.UpgradeWorkersAfterServers || row.Rule == plan.RequireAvailableWorkers
+}
+
+// ofSettled returns the progress of a cluster for which the manager sees nothing to do. Its status may be a moment older
+// than the groups.
+func (u *Upgrade) ofSettled(p progress) progress {
+	p.stage = upgradingWorkers
+	for _, g := range p.groups {
+		switch course, _ := p.courseOf(g, u.target()); {
+		case course == workers.OwnedByTool:
+			return p.needing(needsOperator, "Needs you: another tool owns the version of the workers.", instructionFor(g, u.target()))
+		case course == workers.ByDrover:
+			return u.ofWaitingGroup(p, g)
+		case course == workers.ByTopology:
+			p.message = p.topologyMessage()
+			return p
+		case course == workers.HasVersion && (g.Outdated(p.machines) > 0 || g.IsUnproven(p.machines)):
+			p.message = g.Title() + " has got the version"
+			return p
+		}
+	}
+	p.stage = done
+	if len(p.leftOut) > 0 {
+		p.message = "left out: " + titles(p.leftOut)
+	}
+	return p
+}
+
+// ofWaitingGroup returns why a settled control plane has not given the version to a group that may get it.
+func (u *Upgrade) ofWaitingGroup(p progress, g *workers.Group) progress {
+	status := p.plane.Status.Workers
+	switch {
+	case g.Paused() != "":
+		return p.needing(needsOperator, "Needs you: Cluster API replaces no worker.", g.Paused())
+	case time.Since(u.began) <= managerPatience:
+		p.message = g.Title() + " is next"
+	case status == nil:
+		return p.needing(needsOperator, "Needs you: the manager does not upgrade workers.", "upgrade Drover, or set "+versionField(g), model.RunbookWorkerUpgrade)
+	case len(status.Lagging) > 0:
+		return p.needing(needsOperator, "Needs you: the workers do not follow.", status.Lagging[0].Message, model.RunbookWorkerUpgrade)
+	}
+	return p
+}
+
+// byVerdict repeats the verdict of the manager. A warning, such as an overdue snapshot, stops no upgrade.
+func (u *Upgrade) byVerdict(p progress, row fleet.Cluster) progress {
 	help := []string{p.command("explain"), row.Runbook}
 	switch v := row.Verdict; {
 	case row.State == fleet.Paused:
@@ -127,7 +155,7 @@ func (u *Upgrade) ofServers(p progress, row fleet.Cluster) progress {
 	case row.State == fleet.Held:
 		return p.needing(needsOperator, explain.NeedsYou(model.Wait{Cause: model.CauseHold, Message: row.Message}, ""), "", p.command("resume"))
 	case v != nil && v.State == controlplanev1.VerdictNeedsOperator:
-		return p.needing(needsOperator, explain.NeedsYou(model.Wait{Cause: model.WaitCause(v.Cause), Message: v.Message}, ""), v.Message, help...)
+		return p.needing(needsOperator, explain.NeedsYou(model.Wait{Rule: v.Rule, Cause: model.WaitCause(v.Cause), Message: v.Message}, ""), v.Message, help...)
 	case row.Version != u.target().String():
 		p.message = p.topologyMessage()
 	case row.State != fleet.Stale || row.NoManager:
@@ -138,46 +166,4 @@ func (u *Upgrade) ofServers(p progress, row fleet.Cluster) progress {
 
 func (p progress) topologyMessage() string {
 	return cmp.Or(conditions.GetMessage(p.object, clusterv1.ClusterTopologyReconciledCondition), "the topology of the Cluster sets the version")
-}
-
-// advanceWorkers changes one group at a time, so that a release that breaks workers stops at the first group.
-func (u *Upgrade) advanceWorkers(ctx context.Context, p progress) (progress, error) {
-	hasVersion := func(g group) bool { return g.version == u.target().String() }
-	g := p.pending[max(0, slices.IndexFunc(p.pending, hasVersion))]
-	holdReason, _ := desired.Hold(p.plane)
-	switch instruction := g.field().instruction(u.target()); {
-	case hasVersion(g) && g.rests != "":
-		return p.needing(needsOperator, "Needs you: Cluster API replaces no worker.", g.rests), nil
-	case hasVersion(g):
-		return u.ofWorkers(p, g), nil
-	case g.followsTopology(u.target()):
-		p.message = p.topologyMessage()
-	case holdReason != "":
-		return p.needing(needsOperator, explain.FirstThatFits("Needs you: rollouts are held: "+holdReason+"."), "", p.command("resume")), nil
-	case instruction != "":
-		return p.needing(needsOperator, "Needs you: another tool owns the version of the workers.", instruction), nil
-	default:
-		return u.setWorkers(ctx, p, g)
-	}
-	return p, nil
-}
-
-func (u *Upgrade) setWorkers(ctx context.Context, p progress, g group) (progress, error) {
-	err := g.field().set(ctx, u.Client, u.target())
-	var status apierrors.APIStatus
-	if errors.As(err, &status) && status.Status().Code < http.StatusTooManyRequests {
-		return p.needing(needsOperator, "Needs you: the version of the workers is refused.", err.Error()), nil
-	}
-	if err == nil {
-		u.expected[g.GetUID()] = u.target().String()
-	}
-	p.message = g.title() + " has got the version"
-	return p, err
-}
-
-// unset returns the groups that get the version only while the command runs.
-func (u *Upgrade) unset(p progress) []group {
-	return slices.DeleteFunc(slices.Clone(p.pending), func(g group) bool {
-		return u.expected[g.GetUID()] == u.target().String() || g.followsTopology(u.target())
-	})
 }

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/operate"
@@ -23,24 +24,32 @@ type proposal struct {
 	plans  map[client.ObjectKey]check.Plan
 }
 
-// writes returns the fields that the command would set.
-func (p *proposal) writes() (servers, workers []field) {
+// writes returns the fields that the command would set, and the groups that it would let follow.
+func (p *proposal) writes() (servers []field, groups []*workers.Group) {
 	for _, c := range p.clusters {
 		if f := c.serverField(); f.value != p.target.String() {
 			servers = append(servers, f)
 		}
-		for _, g := range c.groups {
-			if p.sets(c, g) && g.field().instruction(p.target) == "" {
-				workers = append(workers, g.field())
-			}
-		}
+		groups = append(groups, c.withoutConsent(p.target)...)
 	}
-	return servers, workers
+	return servers, groups
 }
 
-// sets reports whether a group gets the version from a user or this command, and not from Cluster API.
-func (p *proposal) sets(c *cluster, g group) bool {
-	return g.version != p.target.String() && !g.followsTopology(p.target) && g.leftOut(p.target, c.object.Spec.Topology) == ""
+// inFiles returns the fields of a cluster that a manifest of the user would set back. Admission refuses that for the
+// servers, but can't for a group, so applying the file again would downgrade the workers.
+func (p *proposal) inFiles(c *cluster) []string {
+	var out []string
+	for _, g := range c.groups {
+		course, _ := c.courseOf(g, p.target)
+		isSetByDrover := slices.Contains([]workers.Course{workers.LacksConsent, workers.SetBack, workers.ByDrover}, course)
+		if isSetByDrover && !g.BelongsToTopology() && !g.FollowsAlways() {
+			out = append(out, versionField(g))
+		}
+	}
+	if f := c.serverField(); len(out) > 0 && f.value != p.target.String() {
+		return append([]string{f.String()}, out...)
+	}
+	return out
 }
 
 // instructions returns what the user has to change in Git or in Helm's values before the servers begin.
@@ -99,7 +108,7 @@ func (p *proposal) unlimited() int {
 }
 
 func (p *proposal) headline() (string, error) {
-	servers, workers := p.writes()
+	servers, groups := p.writes()
 	subject := "the cluster"
 	if len(p.clusters) > 1 {
 		subject = explain.Plural(len(p.clusters), "cluster")
@@ -116,7 +125,7 @@ func (p *proposal) headline() (string, error) {
 		return "Needs you: another tool owns the version" + unchanged, ErrNeedsOperator
 	case len(servers) > 0:
 		return fmt.Sprintf("Ready to upgrade %s to %s.", subject, p.target), nil
-	case len(workers) > 0:
+	case len(groups) > 0:
 		return fmt.Sprintf("Ready to upgrade the workers to %s, after the servers.", p.target), nil
 	default:
 		return fmt.Sprintf("The version %s is already set.", p.target), nil
@@ -152,8 +161,11 @@ func (p *proposal) writeCluster(console *operate.Console, c *cluster) {
 	}
 	heading := "Workers"
 	for _, g := range c.groups {
-		console.Field(heading, "%s %s", g.title(), p.groupText(c, g))
+		console.Field(heading, "%s %s", g.Title(), p.groupText(c, g))
 		heading = ""
+	}
+	if fields := p.inFiles(c); len(fields) > 0 {
+		console.Field("Files", "afterwards, update your manifests, or applying them again downgrades the workers: %s", strings.Join(fields, ", "))
 	}
 	if reason, _ := desired.Hold(c.plane); reason != "" {
 		console.Field("Hold", "%s; no server is begun before: %s", reason, c.command("resume"))
@@ -179,19 +191,20 @@ func serversText(plan check.Plan, servers int32) string {
 	return strings.Join(parts, ", ") + plan.ScheduleText()
 }
 
-func (p *proposal) groupText(c *cluster, g group) string {
-	workers := "(" + explain.Plural(int(g.desired), "worker") + ")"
-	reason, instruction := g.leftOut(p.target, c.object.Spec.Topology), g.field().instruction(p.target)
-	switch {
-	case reason != "":
-		return workers + " is left out: the group " + reason
-	case g.version == p.target.String():
-		return workers + " has the version"
-	case g.followsTopology(p.target):
-		return workers + ", after the servers, by the topology"
-	case instruction != "":
-		return workers + " needs you after the servers: " + instruction
+func (p *proposal) groupText(c *cluster, g *workers.Group) string {
+	size := "(" + explain.Plural(int(g.Desired), "worker") + ")"
+	switch course, reason := c.courseOf(g, p.target); course {
+	case workers.LeftOut, workers.Deferred:
+		return size + " is left out: the group " + reason
+	case workers.HasVersion:
+		return size + " has the version"
+	case workers.ByTopology:
+		return size + ", after the servers, by the topology"
+	case workers.OwnedByTool:
+		return size + " needs you after the servers: " + instructionFor(g, p.target)
+	case workers.SetBack:
+		return size + ", after the servers, although the group " + reason
 	default:
-		return workers + ", after the servers"
+		return size + ", after the servers"
 	}
 }

@@ -14,7 +14,9 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/fieldowner"
 	"github.com/drover-project/drover/internal/management/keys"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -105,7 +107,9 @@ func (r Reboot) setRebootAfter(ctx context.Context, c *cluster, value any, optio
 	return nil
 }
 
-func (c *cluster) rebootOwner() string { return ownerOf(c.plane, "spec", "rollout", "rebootAfter") }
+func (c *cluster) rebootOwner() string {
+	return fieldowner.OfField(c.plane, "spec", "rollout", "rebootAfter")
+}
 
 // propose prints what a reboot means for a cluster, or why the cluster can't take the request.
 func (r Reboot) propose(ctx context.Context, c *cluster, now time.Time) error {
@@ -148,8 +152,8 @@ func (c *cluster) hosts() (servers, workers int) {
 }
 
 func takesReboots(m *clusterv1.Machine) bool {
-	if desired.IsWorker(m) {
-		return !desired.IsLeftOut(m)
+	if workers.IsConfigured(m) {
+		return workers.Worker{Machine: m}.Protected() == ""
 	}
 	return util.IsControlPlaneMachine(m)
 }
@@ -161,7 +165,7 @@ func (c *cluster) rebootNotes(now time.Time) []string {
 		notes = append(notes, "the API is down until the only server is back, and so are the pods on that server")
 	}
 	for _, m := range c.machines {
-		if value, skips := m.Annotations[controlplanev1.SkipRestartAnnotation]; skips && desired.IsWorker(&m) && !keys.IsReason(value) {
+		if value, skips := m.Annotations[controlplanev1.SkipRestartAnnotation]; skips && workers.IsConfigured(&m) && !keys.IsReason(value) {
 			notes = append(notes, fmt.Sprintf("Machine %s is left out also with skip-restart=%.20q: remove the annotation instead", m.Name, value))
 		}
 	}

@@ -67,6 +67,8 @@ type world struct {
 	writes []string
 	// blocked is the cluster whose check fails.
 	blocked string
+	// last is the client of the last command.
+	last client.Client
 }
 
 func (w *world) cluster(name, runs, order string) *clusterv1.Cluster {
@@ -80,17 +82,17 @@ func (w *world) cluster(name, runs, order string) *clusterv1.Cluster {
 	return c
 }
 
-func (w *world) workers(c *clusterv1.Cluster, name, runs string) {
+func (w *world) workers(c *clusterv1.Cluster, name, runs string) *clusterv1.MachineDeployment {
 	d := &clusterv1.MachineDeployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID(name), Labels: map[string]string{clusterv1.ClusterNameLabel: c.Name}}}
 	d.Spec.ClusterName, d.Spec.Template.Spec.Version = c.Name, runs
 	if c.Spec.Topology.IsDefined() {
 		d.Labels[clusterv1.ClusterTopologyOwnedLabel], d.Labels[clusterv1.ClusterTopologyMachineDeploymentNameLabel] = "", name
 	}
 	w.objects = append(w.objects, d)
+	return d
 }
 
-// upgrade runs the command with --yes --no-wait.
-func (w *world) upgrade(t *testing.T) (string, error) {
+func (w *world) client(t *testing.T) client.Client {
 	scheme, err := apiserver.Scheme()
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	record := func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
@@ -101,9 +103,15 @@ func (w *world) upgrade(t *testing.T) (string, error) {
 		o.SetGeneration(o.GetGeneration() + 1) // as an API server does
 		return c.Update(ctx, o)
 	}
+	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(w.objects...).WithInterceptorFuncs(interceptor.Funcs{Patch: record}).Build()
+}
+
+// upgrade runs the command with --yes --no-wait.
+func (w *world) upgrade(t *testing.T) (string, error) {
 	var out bytes.Buffer
+	w.last = w.client(t)
 	u := &Upgrade{
-		Client:  fake.NewClientBuilder().WithScheme(scheme).WithObjects(w.objects...).WithInterceptorFuncs(interceptor.Funcs{Patch: record}).Build(),
+		Client:  w.last,
 		Console: operate.NewConsole(nil, &out), Yes: true, NoWait: true,
 		Checks: check.Options{Target: target, Skip: slices.DeleteFunc(check.Names(), func(name string) bool { return name == string(check.WorkerSkew) })},
 	}
@@ -117,7 +125,7 @@ func (w *world) upgrade(t *testing.T) (string, error) {
 		}
 		return all
 	}
-	err = u.Run(t.Context(), w.keys)
+	err := u.Run(t.Context(), w.keys)
 	return out.String(), err
 }
 
@@ -137,16 +145,23 @@ func TestManyClustersGetTheVersionTogetherOrNotAtAll(t *testing.T) {
 	g.Expect(out).To(ContainSubstring("1 of 3 clusters have v1.36.3+rke2r1."))
 }
 
-func TestGroupsOfWorkers(t *testing.T) {
+func TestGroupsGetAConsentAndNoVersion(t *testing.T) {
+	const follows = controlplanev1.FollowServersAnnotation
 	g, w := NewWithT(t), &world{}
-	c := w.cluster("prod", reporttest.Version, "1")
+	c := w.cluster("prod", reporttest.OldVersion, "1")
 	for name, runs := range map[string]string{"a-later": "v1.36.4+rke2r1", "b-none": "", "c-first": reporttest.OldVersion, "d-second": reporttest.OldVersion} {
 		w.workers(c, name, runs)
 	}
+	w.workers(c, "e-never", reporttest.OldVersion).SetAnnotations(map[string]string{follows: controlplanev1.FollowNever})
+	w.workers(c, "f-always", reporttest.OldVersion).SetAnnotations(map[string]string{follows: controlplanev1.FollowAlways})
 	out, err := w.upgrade(t)
 	g.Expect(err).NotTo(HaveOccurred(), out)
-	g.Expect(w.writes).To(Equal([]string{"c-first"}))
-	g.Expect(out).To(And(ContainSubstring("has the later version"), ContainSubstring("has no version"), ContainSubstring("stays in 1 group")))
+	g.Expect(w.writes).To(Equal([]string{"c-first", "d-second", "prod-cp"}))
+	g.Expect(out).To(And(ContainSubstring("has the later version"), ContainSubstring("has no version"), ContainSubstring("update your manifests")))
+	d := &clusterv1.MachineDeployment{}
+	g.Expect(w.last.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: "c-first"}, d)).To(Succeed())
+	g.Expect(d.Spec.Template.Spec.Version).To(Equal(reporttest.OldVersion))
+	g.Expect(d.Annotations).To(Equal(map[string]string{follows: reporttest.Version}))
 }
 
 func TestTopology(t *testing.T) {
@@ -174,37 +189,29 @@ func TestTopology(t *testing.T) {
 	}
 }
 
-func TestAChangeByAnotherUserIsNotUndone(t *testing.T) {
-	const later = "v1.36.4+rke2r1"
+func TestASettledClusterIsDoneOnlyWithItsWorkers(t *testing.T) {
+	const follows, followed = controlplanev1.FollowServersAnnotation, controlplanev1.FollowedVersionAnnotation
 	for name, c := range map[string]struct {
-		confirmed, now string
-		deferred       bool
-		want           string
+		runs    string
+		marks   map[string]string
+		want    stage
+		message string
 	}{
-		"unchanged":                {reporttest.OldVersion, reporttest.OldVersion, false, "pending"},
-		"set back after attaching": {reporttest.Version, reporttest.OldVersion, false, "changed"},
-		"a later version":          {reporttest.OldVersion, later, false, "changed"},
-		"created later":            {"", reporttest.OldVersion, false, "left out"},
-		"deferred meanwhile":       {reporttest.OldVersion, reporttest.OldVersion, true, "left out"},
+		"has the version":    {reporttest.Version, nil, done, ""},
+		"set back meanwhile": {reporttest.OldVersion, map[string]string{followed: reporttest.Version}, stopped, "was set back"},
+		"a later version":    {"v1.36.4+rke2r1", nil, done, "left out"},
+		"created later":      {reporttest.OldVersion, nil, done, "left out"},
+		"an older manager":   {reporttest.OldVersion, map[string]string{follows: reporttest.Version}, needsOperator, "upgrade Drover"},
 	} {
-		u := &Upgrade{Checks: check.Options{Target: target}, expected: map[types.UID]string{}}
-		if c.confirmed != "" {
-			u.expected["workers"] = c.confirmed
-		}
-		w := &world{}
-		object := w.cluster("prod", reporttest.Version, "1")
-		if c.deferred {
-			object.Spec.Topology = clusterv1.Topology{Version: reporttest.Version, Workers: clusterv1.WorkersTopology{MachineDeployments: []clusterv1.MachineDeploymentTopology{
-				{Name: "workers", Metadata: clusterv1.ObjectMeta{Annotations: map[string]string{clusterv1.ClusterTopologyDeferUpgradeAnnotation: ""}}},
-			}}}
-		}
-		w.workers(object, "workers", c.now)
-		d, _ := w.objects[2].(*clusterv1.MachineDeployment)
-		p := progress{cluster: &cluster{object: object, groups: []group{deploymentGroup(d)}}}
-		_, changed := u.sortGroups(&p)
-		if got := (map[string]bool{"changed": changed, "pending": len(p.pending) == 1, "left out": len(p.leftOut) == 1}); !got[c.want] {
-			t.Errorf("%s: %v, want %s", name, got, c.want)
-		}
+		g, w := NewWithT(t), &world{}
+		w.workers(w.cluster("prod", reporttest.Version, "1"), "workers", c.runs).SetAnnotations(c.marks)
+		u := &Upgrade{Client: w.client(t), Checks: check.Options{Target: target}}
+		clusters, err := readWithWorkers(t.Context(), u.Client, w.keys)
+		g.Expect(err).NotTo(HaveOccurred())
+		p, err := u.progressOf(t.Context(), clusters[0], false)
+		g.Expect(err).NotTo(HaveOccurred())
+		g.Expect(p.stage).To(Equal(c.want), name)
+		g.Expect(p.message).To(ContainSubstring(c.message), name)
 	}
 }
 
@@ -232,35 +239,4 @@ func TestTheTableFitsTheTerminalAndKeepsWhatHappens(t *testing.T) {
 	p.message = "short"
 	v.show([]progress{p}, nil)
 	g.Expect(strings.Count(out.String(), "\x1b[A")).To(Equal(22))
-}
-
-func TestAWorkerNeedsAnOperatorWithoutProgress(t *testing.T) {
-	g, u := NewWithT(t), &Upgrade{deletions: map[types.UID]deletion{}}
-	workers := deploymentGroup(&clusterv1.MachineDeployment{ObjectMeta: metav1.ObjectMeta{Name: "workers"}})
-	look := func(uid string, created, deleted time.Duration, message string) progress {
-		m := clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{UID: types.UID(uid), Labels: map[string]string{clusterv1.MachineDeploymentNameLabel: "workers"}}}
-		m.CreationTimestamp = metav1.NewTime(time.Now().Add(-created))
-		if deleted > 0 {
-			m.DeletionTimestamp = new(metav1.NewTime(time.Now().Add(-deleted)))
-		}
-		m.Status.Conditions = []metav1.Condition{{Type: clusterv1.MachineDeletingCondition, Reason: string(model.PhaseDraining), Message: message}}
-		return u.ofWorkers(progress{cluster: &cluster{machines: []clusterv1.Machine{m}}, stage: upgradingWorkers}, workers)
-	}
-	g.Expect(look("young", time.Hour, time.Minute, "two pods").stage).To(Equal(upgradingWorkers))
-	g.Expect(look("old", time.Hour, 6*time.Minute, "two pods").problem).To(Equal("Needs you: a drain does not end (a worker)."))
-	g.Expect(look("old", time.Hour, 6*time.Minute, "one pod").stage).To(Equal(upgradingWorkers))
-	g.Expect(look("new", 19*time.Minute, 0, "").stage).To(Equal(upgradingWorkers))
-	g.Expect(look("new", 21*time.Minute, 0, "").problem).To(Equal("Needs you: a new worker does not join."))
-}
-
-func TestAWorkerWhosePodDoesNotRunNeedsAnOperator(t *testing.T) {
-	workers := deploymentGroup(&clusterv1.MachineDeployment{ObjectMeta: metav1.ObjectMeta{Name: "workers"}})
-	for _, record := range []string{`{"id":"a","state":"Blocked","message":"Node w is full"}`, `{"id":"a","state":"Running","refusal":"Node w is full"}`} {
-		m := clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
-			Name: "w", Labels: map[string]string{clusterv1.MachineDeploymentNameLabel: "workers"}, Annotations: map[string]string{controlplanev1.ChangeAnnotation: record},
-		}}
-		m.Status.NodeRef.Name = "w"
-		p := (&Upgrade{}).ofWorkers(progress{cluster: &cluster{machines: []clusterv1.Machine{m}}, stage: upgradingWorkers}, workers)
-		NewWithT(t).Expect([]any{p.stage, p.message}).To(Equal([]any{needsOperator, "Machine w: Node w is full"}))
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/cluster-api/util"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/version"
@@ -42,7 +43,7 @@ func stepOf(m *clusterv1.Machine, target version.Version) string {
 		return changeSteps[record.Step]
 	case changes:
 		return strings.ToLower(string(record.State))
-	case isUpdating(m):
+	case workers.IsUpdating(m):
 		return "changing in place"
 	case !m.Status.NodeRef.IsDefined() && !ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false):
 		return "creating the host"

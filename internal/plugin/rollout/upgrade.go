@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/plugin/check"
@@ -27,7 +25,7 @@ var (
 
 var errInterrupted = errors.New("interrupted: nothing is changed")
 
-// Upgrade sets a version for the servers and then for the workers of clusters, and follows the rollouts.
+// Upgrade sets a version for the servers of clusters, lets the manager pass it on to their workers, and follows the rollouts.
 type Upgrade struct {
 	Client  client.Client
 	Console *operate.Console
@@ -42,11 +40,8 @@ type Upgrade struct {
 	// Pause is the time between two reads.
 	Pause time.Duration
 
-	// expected has an entry for each group of workers that the user has confirmed: the version in the summary, and later the target.
-	expected map[types.UID]string
 	// began is when the command began to follow.
-	began     time.Time
-	deletions map[types.UID]deletion
+	began time.Time
 }
 
 func (u *Upgrade) target() version.Version { return u.Checks.Target }
@@ -83,17 +78,10 @@ func (u *Upgrade) Run(ctx context.Context, keys []client.ObjectKey) error {
 // propose runs the checks for the clusters whose servers do not have the version yet.
 func (u *Upgrade) propose(ctx context.Context, clusters []*cluster) (*proposal, error) {
 	p := &proposal{target: u.target(), clusters: clusters, checks: map[client.ObjectKey]check.Cluster{}, plans: map[client.ObjectKey]check.Plan{}}
-	u.expected = map[types.UID]string{}
-	u.deletions = map[types.UID]deletion{}
 	var unchecked []client.ObjectKey
 	for _, c := range clusters {
 		if c.serverField().value != p.target.String() {
 			unchecked = append(unchecked, c.key)
-		}
-		for _, g := range c.groups {
-			if g.leftOut(p.target, c.object.Spec.Topology) == "" {
-				u.expected[g.GetUID()] = g.version
-			}
 		}
 	}
 	for _, facts := range u.Gather(ctx, unchecked) {
@@ -112,21 +100,33 @@ func (u *Upgrade) tryWrites(ctx context.Context, p *proposal) error {
 	if _, stops := p.headline(); stops != nil {
 		return nil //nolint:nilerr // the summary has the reason
 	}
-	for _, f := range slices.Concat(p.writes()) {
+	for _, c := range p.clusters {
 		if ctx.Err() != nil {
 			return errInterrupted
 		}
-		if err := f.set(ctx, u.Client, p.target, client.DryRunAll); err != nil {
+		if err := u.set(ctx, c, client.DryRunAll); err != nil {
 			return fmt.Errorf("nothing is changed, because a dry run has %w", err)
 		}
 	}
 	return nil
 }
 
-// begin asks the user, and then sets the version of all servers, the earliest wave first.
+// set writes the version of one cluster. The groups come first, so that the rollout never ends without them.
+func (u *Upgrade) set(ctx context.Context, c *cluster, options ...client.PatchOption) error {
+	for _, g := range c.withoutConsent(u.target()) {
+		if err := allow(ctx, u.Client, g, u.target(), options...); err != nil {
+			return err
+		}
+	}
+	if f := c.serverField(); f.value != u.target().String() {
+		return f.set(ctx, u.Client, u.target(), options...)
+	}
+	return nil
+}
+
+// begin asks the user, and then sets the version of all clusters, the earliest wave first.
 func (u *Upgrade) begin(ctx context.Context, p *proposal) error {
-	servers, workers := p.writes()
-	if len(servers)+len(workers) == 0 {
+	if servers, groups := p.writes(); len(servers)+len(groups) == 0 {
 		return nil
 	}
 	if u.DryRun {
@@ -138,13 +138,13 @@ func (u *Upgrade) begin(ctx context.Context, p *proposal) error {
 			return fmt.Errorf("nothing is changed: %w", err)
 		}
 	}
-	for i, f := range servers {
+	for i, c := range p.clusters {
 		err := ctx.Err()
 		if err == nil {
-			err = f.set(ctx, u.Client, p.target)
+			err = u.set(ctx, c)
 		}
 		if err != nil {
-			return fmt.Errorf("%d of %d clusters have the version; run the command again: %w", i, len(servers), err)
+			return fmt.Errorf("%d of %d clusters have the version; run the command again: %w", i, len(p.clusters), err)
 		}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util"
 
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/operate"
@@ -97,7 +98,7 @@ func (v *view) ofOne(p progress) frame {
 	}) {
 		step := stepOf(&m, v.target)
 		isActive := step != stepWaiting && step != stepDone
-		if step == stepWaiting && slices.ContainsFunc(p.leftOut, func(g group) bool { return g.has(m) }) {
+		if step == stepWaiting && slices.ContainsFunc(p.leftOut, func(g *workers.Group) bool { return g.Has(&m) }) {
 			step = "left out"
 		}
 		f.rows = append(f.rows, row{cells: []string{m.Name, role(m), cmp.Or(fleet.ShortVersion(m.Spec.Version), "-"), step}, isActive: isActive})
@@ -229,3 +230,5 @@ const (
 	gap       = "  "
 	leastName = 12
 )
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }

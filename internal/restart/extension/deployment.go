@@ -6,15 +6,14 @@ import (
 	"errors"
 	"fmt"
 
-	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 // errForeign means that the Machines are no workers of a MachineDeployment with RKE2.
@@ -83,28 +82,20 @@ func members(ctx context.Context, r client.Reader, md *clusterv1.MachineDeployme
 	return list.Items, nil
 }
 
-// frozen returns the paused object that forbids every write for a Machine, empty if there is none.
+// frozen returns why nothing may be written for a Machine, empty if it may.
 func (d *deployment) frozen(m *clusterv1.Machine) string {
-	switch {
-	case annotations.IsPaused(d.cluster, d.cluster):
-		return "Cluster " + d.cluster.Name
-	case annotations.HasPaused(m):
-		return "Machine " + m.Name
-	default:
-		return ""
+	if annotations.IsPaused(d.cluster, d.cluster) {
+		return "Cluster " + d.cluster.Name + " is paused"
 	}
+	return workers.Worker{Machine: m}.Frozen()
 }
 
-// paused returns the paused object that forbids the next step of a change, empty if there is none.
+// paused returns why the next step of a change may not begin, empty if it may.
 func (d *deployment) paused() string {
-	switch {
-	case annotations.HasPaused(d) || ptr.Deref(d.Spec.Paused, false):
-		return "MachineDeployment " + d.Name
-	case annotations.HasPaused(d.controlPlane):
-		return "RKE2ControlPlane " + d.controlPlane.Name
-	default:
-		return ""
+	if annotations.HasPaused(d.controlPlane) {
+		return "RKE2ControlPlane " + d.controlPlane.Name + " is paused"
 	}
+	return workers.OfDeployment(d.MachineDeployment).Paused()
 }
 
 // usesRKE2 reports whether the spec of a Machine, or of the Machines of a set, references a config of the kind.
@@ -114,7 +105,7 @@ func usesRKE2(spec *clusterv1.MachineSpec, kind string) bool {
 
 // isWorker reports whether RKE2 runs on the Machine, and not as a server.
 func isWorker(m *clusterv1.Machine) bool {
-	return usesRKE2(&m.Spec, configKind) && !(&bootstrapdata.Target{Machine: m}).IsServer()
+	return workers.Is(m) && workers.HasRKE2Config(&m.Spec)
 }
 
 // watches reports whether this manager is responsible for the workers.

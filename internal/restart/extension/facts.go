@@ -15,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/input/window"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
@@ -115,11 +116,9 @@ func (s surroundings) runs(release string) string {
 // frozen returns why the Machine must not be written, empty if the Machine may be.
 func (u *update) frozen() string {
 	m := u.w.machine
-	switch paused := u.d.frozen(m); {
-	case paused != "":
-		return paused + " is paused"
-	case !m.DeletionTimestamp.IsZero():
-		return "the Machine is being deleted"
+	switch why := cmp.Or(u.d.frozen(m), workers.Worker{Machine: m}.Leaving()); {
+	case why != "":
+		return why
 	case !hookPending(m) || !marked(m):
 		return "Cluster API has not requested an update of the Machine"
 	default:
@@ -135,7 +134,12 @@ func (u *update) Facts() engine.Facts {
 		return f
 	}
 	f.Update = u.d.compare(w)
+	described := workers.Worker{Machine: w.machine, Node: u.around.node}
 	f.Update.Paused = cmp.Or(f.Update.Paused, u.around.pausedSet)
+	// Cluster API may replace such a worker in any other rollout too.
+	if why := described.Protected(); why != "" && f.Update.Problem == "" && f.Update.Mode != model.InPlaceNever {
+		f.Update.Paused = cmp.Or(f.Update.Paused, "the worker is protected from restarts ("+why+"): remove the annotation, or delete the Machine")
+	}
 	f.Update.ClosedWindow = u.d.closedWindow(u.Now())
 	if r, ok := restart.RecordOf(w.machine); r.BelongsToRollout() {
 		f.Marked = false
@@ -151,6 +155,9 @@ func (u *update) Facts() engine.Facts {
 	if w.host != nil {
 		f.Unfit = cmp.Or(u.around.skew, u.around.other, u.around.runs(w.host.Version))
 	}
+	if f.Unfit == "" && described.Node != nil {
+		f.Unfit = described.Unfit()
+	}
 	if name := restart.Claimant(w.machine); name != "" {
 		f.Rival = "RKE2Rotation " + name + " restarts the worker"
 	}
@@ -159,10 +166,7 @@ func (u *update) Facts() engine.Facts {
 
 // compare returns what the MachineDeployment asks of a worker.
 func (d *deployment) compare(w *worker) engine.UpdateFacts {
-	f := engine.UpdateFacts{HasSpec: w.hasSpec(), Superseded: w.superseded(d)}
-	if paused := d.paused(); paused != "" {
-		f.Paused = paused + " is paused"
-	}
+	f := engine.UpdateFacts{HasSpec: w.hasSpec(), Superseded: w.superseded(d), Paused: d.paused()}
 	switch mode, invalid := d.mode(); {
 	case invalid != nil:
 		f.Mode = model.InPlaceRequire // a typing error drops no record and deletes no Machine

@@ -131,7 +131,7 @@ func (e *Extension) hostStates(ctx context.Context, d *deployment, set string, o
 			continue
 		}
 		if paused := d.frozen(m); paused != "" {
-			return nil, fmt.Errorf("%s is paused", paused)
+			return nil, errors.New(paused)
 		}
 		w, err := loadWorker(ctx, e.live, m)
 		if client.IgnoreNotFound(err) != nil {

@@ -42,7 +42,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if c.Verb == DeleteNode && r.Observed {
 		return true, "" // a replay does not follow the Nodes without a Machine
 	}
-	if c.Verb == PrepareWorker && r.Observed {
+	if (c.Verb == PrepareWorker || c.Verb == UpgradeWorkers) && r.Observed {
 		return true, "" // nor the workers
 	}
 	if c.Verb == PrepareChange && r.Observed {
@@ -106,6 +106,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome { //nolint:funlen // one 
 		return w.dropHooks(on)
 	case PrepareWorker:
 		return w.prepareWorker(c.Purpose)
+	case UpgradeWorkers:
+		return w.upgradeWorkers()
 	case DeleteNode:
 		return w.deleteNode()
 	case BlockJoins:

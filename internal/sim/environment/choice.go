@@ -48,6 +48,7 @@ const (
 	MoveVirtualIP
 	DeleteNode
 	PrepareWorker
+	UpgradeWorkers
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -136,6 +137,8 @@ func InstructionOf(a model.Action) Instruction { //nolint:funlen // a table
 		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: recorded(a.Purpose), OnlyRenews: a.Purpose == model.ForRenewal}, machine: a.Machine}
 	case model.PrepareWorker:
 		return Instruction{Choice: Choice{Verb: PrepareWorker, Purpose: a.Purpose}}
+	case model.UpgradeWorkers:
+		return Instruction{Choice: Choice{Verb: UpgradeWorkers}}
 	case model.AnnounceRestart:
 		return Instruction{Choice: Choice{Verb: AnnounceRestart}, machine: a.Machine}
 	case model.DrainNode:

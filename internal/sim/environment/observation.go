@@ -71,6 +71,7 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	}
 	s.Machines = e.machines
 	s.WorkerRestarts = workerRestarts[v.Worker]
+	s.Workers.Groups = workerGroups[v.Worker]
 	s.Operation = v.operation()
 	s.RolloutSnapshot = v.RolloutSnapshot.observation()
 	s.Rotation = v.rotation(n)
@@ -148,7 +149,7 @@ func (v *View) version() string {
 // problems returns the one fault of the spec that a scale down can cause.
 func (v *View) problems() []string {
 	replaces := v.InPlace == Never || (v.InPlace == Prefer && slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.NeedsReplacement }))
-	hasReboot := v.Worker.needsReboot() || v.hasServer(func(s VisibleServer) bool { return s.RebootDue })
+	hasReboot := v.Worker.awaitsRollout() || v.hasServer(func(s VisibleServer) bool { return s.RebootDue })
 	onlyReboots := hasReboot && !v.hasServer(func(s VisibleServer) bool { return s.Outdated })
 	if v.Surge == 0 && v.Replicas < 2 && replaces && !onlyReboots {
 		return []string{"maxSurge is 0 with one server"}

@@ -17,9 +17,14 @@ const (
 	WorkerReboots
 	WorkerAwaitsRenewal
 	WorkerRenews
+	// The last states are those of two groups that get the version of the servers.
+	TwoGroupsDue
+	FirstGroupUpgrades
+	LastGroupDue
+	LastGroupUpgrades
 )
 
-var workerRestarts = [...]model.WorkerRestarts{
+var workerRestarts = [LastGroupUpgrades + 1]model.WorkerRestarts{
 	WorkerAwaitsReboot:  {Reboots: model.WorkerQueue{Left: 1, Next: "worker"}},
 	WorkerReboots:       {Reboots: model.WorkerQueue{Left: 1}, Current: restartingWorker},
 	WorkerAwaitsRenewal: {Renewals: model.WorkerQueue{Left: 1, Next: "worker"}},
@@ -36,10 +41,16 @@ func (s DueWorker) after(k Kind) DueWorker {
 	if k == WorkerGivesWay {
 		return s - 1
 	}
+	if s == FirstGroupUpgrades {
+		return LastGroupDue
+	}
 	return NoWorkerDue
 }
 
 func dueWorkerSteps(out []Step, w *World) []Step {
+	if w.Worker.upgrades() && w.apiResponds() {
+		return add(out, WorkerRestartEnds, -1)
+	}
 	if !w.Worker.restarts() || w.Paused {
 		return out
 	}

@@ -99,7 +99,8 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 		return ""
 	}
 	_, staying := w.machines()
-	pending := v.Worker.needsReboot() || v.hasServer(func(s VisibleServer) bool { return s.awaitsRollout() && !s.Paused })
+	groupIsNext := v.Worker >= TwoGroupsDue && !v.hasServer(func(s VisibleServer) bool { return s.Outdated })
+	pending := v.Worker.needsReboot() || groupIsNext || v.hasServer(func(s VisibleServer) bool { return s.awaitsRollout() && !s.Paused })
 	rests := w.Schedule.WindowClosed || w.Held
 	switch verb {
 	case Create, TakeSnapshot:
@@ -120,7 +121,7 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 			return "I31: a rollout that can't begin takes a slot"
 		}
 	case ReleaseSlot:
-		mayStillFail := w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange) || w.Worker == WorkerReboots
+		mayStillFail := w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange) || w.Worker.hasBegun()
 		goesOn := pending && (!rests || mayStillFail)
 		if !v.steady() || goesOn {
 			return "I31: a rollout that is stuck or goes on releases its slot"

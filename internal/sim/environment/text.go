@@ -36,8 +36,9 @@ var phrases = [...]string{
 	AdvanceRotation: "begin the step {step} of the rotation", CallSupervisor: "call the supervisor of Machine {on}", RestartWorker: "restart RKE2 on a worker",
 	MoveVirtualIP:  "move the virtual IP from Machine {on} to Machine {to}",
 	RefuseRotation: "refuse the rotation", CompleteRotation: "complete the rotation",
-	DeleteNode:    "delete the Node of a removed server",
-	PrepareWorker: "begin the restart of a worker",
+	DeleteNode:     "delete the Node of a removed server",
+	PrepareWorker:  "begin the restart of a worker",
+	UpgradeWorkers: "give the version to a group of workers",
 }
 
 // Text returns the choice in words. The indices on and to are those of the
@@ -186,7 +187,7 @@ var sentences = [numKinds]string{
 	UserRetries:          "a user makes the change again that %s has reverted",
 	UserRepairsHost:      "a user repairs RKE2 on %s",
 	UserDeletesStuck:     "a user deletes Machine %s, which can't be changed in place",
-	WorkerRestartEnds:    "the worker has restarted, and is healthy",
+	WorkerRestartEnds:    "the worker has restarted or its group is upgraded, and is healthy",
 	WorkerGivesWay:       "the restart of the worker is dropped before its begin",
 	HoldEnds:             "the hold of rollouts ends",
 	UserTriesChange:      "a user makes a change that works",

@@ -41,8 +41,8 @@ type task struct {
 	In, Out string
 	// Sealed replaces the bootstrap data in Out, unless empty.
 	Sealed []byte
-	// Stays is the Node of a server that Out keeps, empty for none.
-	Stays string
+	// Nodes are those of Out.
+	Nodes Nodes
 	// Memory in bytes and processor time are far more than an intact database needs.
 	// A slow disk or a busy host uses no processor time.
 	Memory int64

@@ -10,7 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	"github.com/drover-project/drover/internal/management/nodeowner"
 )
 
 // Keys of RKE2 and of the Kubernetes API server.
@@ -63,7 +64,7 @@ func node(name string, value []byte) Node {
 	}
 	_, controlPlane := object.Labels["node-role.kubernetes.io/control-plane"]
 	_, etcd := object.Labels["node-role.kubernetes.io/etcd"]
-	return Node{Name: name, Release: object.Status.NodeInfo.KubeletVersion, Server: controlPlane || etcd, Machine: object.Annotations[clusterv1.MachineAnnotation]}
+	return Node{Name: name, Release: object.Status.NodeInfo.KubeletVersion, Server: controlPlane || etcd, Machine: nodeowner.Of(object)}
 }
 
 func systemUID(value []byte) string {

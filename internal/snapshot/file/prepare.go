@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -37,10 +38,10 @@ const (
 //
 // The copy has no history, no free pages and no alarms, so a database that was at its
 // quota accepts writes again. The copy also lacks the Nodes of servers; see
-// previousServers. If Prepare fails, out is not written.
-func Prepare(ctx context.Context, in, out string) error { return prepare(ctx, in, out, nil, "") }
+// Nodes. If Prepare fails, out is not written.
+func Prepare(ctx context.Context, in, out string) error { return prepare(ctx, in, out, nil, Nodes{}) }
 
-func prepare(ctx context.Context, in, out string, sealed []byte, stays string) error {
+func prepare(ctx context.Context, in, out string, sealed []byte, nodes Nodes) error {
 	size, err := verify(ctx, in)
 	if err != nil {
 		return err
@@ -49,7 +50,7 @@ func prepare(ctx context.Context, in, out string, sealed []byte, stays string) e
 	defer func() { _ = os.Remove(partial) }()
 	copying := newTask(in, partial, size)
 	copying.Sealed = sealed
-	copying.Stays = stays
+	copying.Nodes = nodes
 	// Most copies are smaller than their original. Only the child finds out.
 	for copying.Space = size; ; copying.Space += copying.Space / 2 {
 		if err = copying.runInSpace(ctx); !errors.Is(err, errOutgrown) {
@@ -86,13 +87,20 @@ func (t task) runInSpace(ctx context.Context) error {
 	return nil
 }
 
-// previousServers returns the keys that tie the name of a server to its host. A restore
-// replaces all servers but the one that stays. A new host with an old name would be refused for its password
-// (k3s-io/k3s: pkg/nodepassword), or would inherit the provider ID of the old host.
-func previousServers(nodes []Node, stays string) map[string]bool {
+// Nodes says which Nodes a copy has. A restore replaces all servers but the one that stays.
+type Nodes struct {
+	// Stays is the Node of a server that the copy keeps, empty for none.
+	Stays string
+	// Removed are the Nodes of workers whose Machines no longer exist.
+	Removed []string
+}
+
+// omitted returns the keys that tie the name of a Node to its host. A new host with an old name would be refused for its
+// password (k3s-io/k3s: pkg/nodepassword), or would inherit the provider ID of the old host.
+func (want Nodes) omitted(nodes []Node) map[string]bool {
 	keys := map[string]bool{}
 	for _, n := range nodes {
-		if n.Server && n.Name != stays {
+		if (n.Server && n.Name != want.Stays) || slices.Contains(want.Removed, n.Name) {
 			keys[nodePrefix+n.Name] = true
 			keys["/registry/secrets/kube-system/"+n.Name+".node-password.rke2"] = true
 			keys[leasePrefix+"kube-node-lease/"+n.Name] = true
@@ -112,7 +120,7 @@ func (d *database) writeCopy(t task, facts Facts, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	w, omitted := &writer{db: db, space: t.Space}, previousServers(facts.Nodes, t.Stays)
+	w, omitted := &writer{db: db, space: t.Space}, t.Nodes.omitted(facts.Nodes)
 	err = d.tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		if err := w.begin(name); err != nil {
 			return err

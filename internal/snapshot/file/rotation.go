@@ -25,12 +25,7 @@ func isCopy(entry *mvccpb.KeyValue, original []byte) bool {
 
 // Prepare is the function Prepare for the snapshot of these Facts, and also completes the last of these writes. With the
 // previous password in the data, RKE2 would not start after the restore: its own file of users would be newer.
-func (f Facts) Prepare(ctx context.Context, token, in, out string) error {
-	return f.PrepareForNode(ctx, token, "", in, out)
-}
-
-// PrepareForNode is Prepare for a server that restores the copy itself, and so keeps its Node.
-func (f Facts) PrepareForNode(ctx context.Context, token, node, in, out string) error {
+func (f Facts) Prepare(ctx context.Context, token string, nodes Nodes, in, out string) error {
 	files, password, err := unseal(f.Sealed, token, f.TokenHash)
 	if err != nil {
 		return err
@@ -41,7 +36,7 @@ func (f Facts) PrepareForNode(ctx context.Context, token, node, in, out string) 
 			return err
 		}
 	}
-	return prepare(ctx, in, out, sealed, node)
+	return prepare(ctx, in, out, sealed, nodes)
 }
 
 // setPassword replaces the password of servers in the file of users, also for workers that share the password. The result

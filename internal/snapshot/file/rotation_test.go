@@ -37,7 +37,7 @@ func TestSnapshotDuringARotationOfTheToken(t *testing.T) {
 		saved, prepared := m.save(), filepath.Join(t.TempDir(), "prepared")
 		facts := m.inspect(saved)
 		m.Expect(facts.Open(token)).To(HaveField("AgentToken", agent))
-		m.Expect(facts.Prepare(t.Context(), token, saved, prepared)).To(Succeed())
+		m.Expect(facts.Prepare(t.Context(), token, file.Nodes{}, saved, prepared)).To(Succeed())
 		copied := m.inspect(prepared)
 		m.Expect(copied.Keys).To(Equal(1))
 		m.Expect(copied.TokenHash).To(Equal(secrets.TokenHash(token)))

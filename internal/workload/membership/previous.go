@@ -8,13 +8,14 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/nodeowner"
 )
 
-// LeftByAnother reports whether the Node shows that a server other than the Machine has left from it. Cluster API's
+// LeftByAnother reports whether the Node shows that a server or a worker other than the Machine has had it. Cluster API's
 // annotation with the name of the Machine is no sign, because the next Machine overwrites it. Neither is the name of a
 // removed member alone: the members of adopted servers name no Machine.
 func LeftByAnother(node *corev1.Node, m *clusterv1.Machine) bool {
-	if left := node.Annotations[controlplanev1.LeavingMachineAnnotation]; left != "" && left != m.Name {
+	if owner := nodeowner.Marked(node); owner != "" && owner != m.Name {
 		return true
 	}
 	removed := node.Annotations[controlplanev1.EtcdRemovedNodeNameAnnotation]

@@ -51,7 +51,10 @@ func Try(ctx context.Context, c client.Client, node string) (Trial, error) {
 // API server or the kubelet would refuse the pod, or if the pod could harm the others on its Node.
 func admit(ctx context.Context, c client.Client, t Task, data []byte, others []corev1.Pod) (sent, admitted *corev1.Pod, err error) {
 	node := &corev1.Node{}
-	if err := c.Get(ctx, client.ObjectKey{Name: t.Node}, node); err != nil {
+	if t.Missing != nil {
+		node.Name = t.Node
+		node.Status.NodeInfo = t.Missing.Host
+	} else if err := c.Get(ctx, client.ObjectKey{Name: t.Node}, node); err != nil {
 		return nil, nil, fmt.Errorf("failed to read Node %s: %w", t.Node, err)
 	}
 	if sent, err = podFor(ctx, c, t, node, data); err != nil {

@@ -219,7 +219,11 @@ func podFor(ctx context.Context, c client.Client, t Task, node *corev1.Node, dat
 	if !supported {
 		return nil, Refused{"Node " + t.Node + " has the architecture " + node.Status.NodeInfo.Architecture + ", which is not supported"}
 	}
-	borrowed, err := findImage(ctx, c, node)
+	find := findImage
+	if t.Missing != nil {
+		find = t.Missing.image
+	}
+	borrowed, err := find(ctx, c, node)
 	if err != nil {
 		return nil, err
 	}

@@ -57,11 +57,23 @@ func findImage(ctx context.Context, c client.Client, node *corev1.Node) (image, 
 	// A full list hides the small images. The name of the runtime image follows from the release, and RKE2 has got that
 	// image from an archive, which containerd has imported too, or from the registry.
 	if version := node.Status.NodeInfo.KubeletVersion; len(node.Status.Images) >= listedImages && kubeletPattern.MatchString(version) {
-		name := registry + runtimeRepository + strings.ReplaceAll(version, "+", "-")
-		return image{cmp.Or(settingOf(node, "runtime-image"), name), corev1.PullIfNotPresent}, nil
+		return imageOfRuntime(settingOf(node, "runtime-image"), registry, version), nil
 	}
 	return image{}, Refused{"Node " + node.Name + " has no image of RKE2 for the task's pod: no static pod of RKE2 runs there, and the status of the Node " +
 		"lists neither RKE2's pause image nor its runtime image. Set pause-image in config.yaml on the host, and restart RKE2"}
+}
+
+func imageOfRuntime(own, registry, release string) image {
+	return image{cmp.Or(own, registry+runtimeRepository+strings.ReplaceAll(release, "+", "-")), corev1.PullIfNotPresent}
+}
+
+// image is findImage for a host without a Node, which has no mirror pods and no list of images.
+func (n *MissingNode) image(ctx context.Context, c client.Client, node *corev1.Node) (image, error) {
+	if !kubeletPattern.MatchString(n.Release) {
+		return image{}, Refused{"the release on the host of Node " + node.Name + " is unknown"}
+	}
+	registry, err := registryOf(ctx, c, node)
+	return imageOfRuntime(n.RuntimeImage, cmp.Or(strings.TrimSuffix(n.Registry, "/"), registry), n.Release), err
 }
 
 // staticImage returns the image of a static pod that RKE2 has written (rke2: pkg/podtemplate), or "". A user can create a

@@ -5,6 +5,8 @@ package nodetask
 import (
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
@@ -37,8 +39,17 @@ type Task struct {
 	// record proves that the Switch has not begun, and otherwise answers as to a Read.
 	Repeated bool
 
+	// Missing describes the host if its Node does not exist, and is otherwise nil.
+	Missing *MissingNode
 	// component is the componentLabel of the pod that Renew replaces.
 	component string
+}
+
+// MissingNode is what a task would read from the Node.
+type MissingNode struct {
+	Host corev1.NodeSystemInfo
+	// Release is the release on the host. Registry and RuntimeImage are settings of RKE2, empty for the default.
+	Release, Registry, RuntimeImage string
 }
 
 // State is how far a task is.

@@ -63,6 +63,7 @@ function facts(c) {
     entry("Version", summary.version(c)),
     entry("Up-to-date", summary.upToDate(c)),
     entry("Servers", `${c.replicas.ready} ready, ${c.replicas.current} current, ${c.replicas.desired} desired`),
+    entry("Available workers", summary.workers(c)),
     entry("Voters that can fail", summary.tolerance(c)),
     entry("Newest snapshot", summary.snapshot(c)),
     entry("Certificates", summary.certificates(c)),

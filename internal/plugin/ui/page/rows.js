@@ -49,6 +49,7 @@ function cells(key, c) {
     el("td", {}, summary.state(c)),
     el("td", {}, summary.version(c)),
     el("td", {}, summary.upToDate(c)),
+    el("td", {}, summary.workers(c)),
     el("td", {}, summary.tolerance(c)),
     el("td", { title: message }, wave, slot, message),
     el("td", {}, age(c.since)),

@@ -64,6 +64,12 @@ export function upToDate({ replicas: { upToDate, current, desired } }) {
 }
 
 /** @param {Cluster} c */
+export function workers({ workers: n }) {
+  if (!n) return none();
+  return el("span", n.available === 0 && n.desired > 0 ? "mark warn" : "", `${n.available}/${n.desired}`);
+}
+
+/** @param {Cluster} c */
 export function tolerance({ failureTolerance: n }) {
   if (n === undefined) return none();
   return n < 0 ? el("span", "bad", "no quorum") : el("span", {}, String(n));

@@ -23,6 +23,7 @@
  * @property {Member[]} [members]
  * @property {string} [newestSnapshotAt]
  * @property {boolean} [snapshotOverdue]
+ * @property {{ desired: number, available: number }} [workers]
  * @property {string} [certificatesExpireAt]
  * @property {boolean} [certificatesExpireSoon]
  * @property {{ expireAt?: string, machine?: string, unknown?: number }} [workerCertificates]

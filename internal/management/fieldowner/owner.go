@@ -1,4 +1,5 @@
-package rollout
+// Package fieldowner finds the tool that would set a field back, such as Flux, Argo CD or Helm.
+package fieldowner
 
 import (
 	"cmp"
@@ -8,12 +9,13 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/drover-project/drover/internal/plugin/operate"
 )
 
 // topologyManager is the field manager of Cluster API's topology controller.
 const topologyManager = "capi-topology"
+
+// Of returns the place from which a tool applies an object or sets its field, empty for none.
+func Of(o metav1.Object, path ...string) string { return cmp.Or(sourceOf(o), OfField(o, path...)) }
 
 // tools are the field managers that set a field back, although they write without server-side apply.
 var tools = []string{"helm", "helm-controller", "kustomize-controller", "argocd-controller", "argocd-application-controller", "fleetagent", "Terraform"}
@@ -40,10 +42,10 @@ func sourceOf(o metav1.Object) string {
 	}
 }
 
-// ownerOf returns where a tool gets a field that it has set, empty if only people have set the field.
-func ownerOf(o metav1.Object, path ...string) string {
+// OfField returns where a tool gets a field that it has set, empty if only people have set the field.
+func OfField(o metav1.Object, path ...string) string {
 	for _, entry := range o.GetManagedFields() {
-		isPerson := entry.Manager == operate.FieldManager || strings.HasPrefix(entry.Manager, "kubectl")
+		isPerson := strings.HasPrefix(entry.Manager, "kubectl")
 		isTool := slices.Contains(tools, entry.Manager) || (entry.Operation == metav1.ManagedFieldsOperationApply && !isPerson)
 		switch {
 		case !isTool || !manages(entry, path):
@@ -67,4 +69,20 @@ func manages(entry metav1.ManagedFieldsEntry, path []string) bool {
 	}
 	_, found, _ := unstructured.NestedFieldNoCopy(fields, keys...)
 	return found
+}
+
+// Only returns the entries that manage a field, without their other fields. A cache keeps no more.
+func Only(entries []metav1.ManagedFieldsEntry, path ...string) []metav1.ManagedFieldsEntry {
+	fields := "{}"
+	for _, name := range slices.Backward(path) {
+		fields = `{"f:` + name + `":` + fields + "}"
+	}
+	var out []metav1.ManagedFieldsEntry
+	for _, entry := range entries {
+		if manages(entry, path) {
+			entry.FieldsV1 = metav1.NewFieldsV1(fields)
+			out = append(out, entry)
+		}
+	}
+	return out
 }

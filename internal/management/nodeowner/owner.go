@@ -1,0 +1,32 @@
+// Package nodeowner finds the Machine that a Node belongs to, for servers and workers (ADR 37). Hosts are used again, so
+// neither the name nor the provider ID of a Node tells that.
+package nodeowner
+
+import (
+	"cmp"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// Marked returns the Machine that Drover has written on a Node, empty for none: a worker when it has joined, and a server
+// when it leaves. No later Machine overwrites these marks.
+func Marked(node metav1.Object) string {
+	marks := node.GetAnnotations()
+	return cmp.Or(marks[controlplanev1.FirstMachineAnnotation], marks[controlplanev1.LeavingMachineAnnotation])
+}
+
+// Last returns the last Machine for which Cluster API has found a Node, empty for none.
+func Last(node metav1.Object) string { return node.GetAnnotations()[clusterv1.MachineAnnotation] }
+
+// Of returns the name of the Machine that a Node belongs to. The result is empty for a Node that has joined by hand, or
+// for a MachinePool without Machines.
+func Of(node metav1.Object) string { return cmp.Or(Marked(node), Last(node)) }
+
+// IsAnother reports whether a Node is known to belong to another Machine.
+func IsAnother(node metav1.Object, machine string) bool {
+	owner := Of(node)
+	return owner != "" && owner != machine
+}
