@@ -93,7 +93,7 @@ func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
 	h := newHistory(events, horizon)
 	servers := h.ofServers()
 	out := []timeline.Finding{
-		h.drained(), h.requested(), h.deletedOnRequest(), h.hostLast(), h.budgetHeld(), h.quorumKept(), servers.revertEnough(), h.harmless(),
+		h.drained(), h.requested(), h.deletedOnRequest(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless(),
 	}
 	if slices.ContainsFunc(events, is(timeline.ChangeStep, timeline.InPlaceStep)) {
 		out = append(out, servers.oneDown(), h.outageAccepted(), servers.notAgain(), h.stayedInPlace())

@@ -49,8 +49,6 @@ type operator struct {
 	acted    time.Time
 	remedies map[*clusterv1.Machine]control.Fault
 	skipped  int
-	// stalePasswords counts the node passwords that the operator has deleted.
-	stalePasswords int
 	// checked is true if a MachineHealthCheck exists.
 	checked bool
 	// budget is the number of pods that the operator has last required, 0 before.

@@ -106,7 +106,7 @@ func (o *operator) discard(ctx context.Context, object client.Object) {
 func (o *operator) restoreNewest(ctx context.Context, _ string) {
 	order := o.ask(ctx, o.nextName("restore"), o.newestFile, "")
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
-	resumeCheck, lostWorkers := o.suspendCheck(), o.loseNewWorkers(ctx)
+	resumeCheck, newWorkers := o.suspendCheck(), o.newWorkers(ctx)
 	o.Run.Log.Append(timeline.Event{Kind: timeline.RestoreConfirmed, Object: o.newestSnapshot})
 	for _, asked := range o.rotations {
 		asked.restored = true
@@ -124,10 +124,7 @@ func (o *operator) restoreNewest(ctx context.Context, _ string) {
 	}
 	o.checkLost(ctx, o.latest.name)
 	resumeCheck(ctx)
-	o.deleteRestoredNodes(ctx)
-	for _, m := range lostWorkers {
-		o.remove(ctx, &m)
-	}
+	o.awaitNodes(ctx, newWorkers)
 	// The data contain the budget of their time.
 	if o.budget > 0 {
 		setBudget(o.budget)(o, ctx, "")

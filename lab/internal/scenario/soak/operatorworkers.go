@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strconv"
 
-	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
@@ -118,13 +118,6 @@ func (o *operator) unblock(ctx context.Context) {
 	if !o.Spec.PodsOnWorkers {
 		return
 	}
-	if o.Spec.Pool != nil {
-		o.dropStalePasswords(ctx)
-		for _, m := range o.heirs(ctx) {
-			o.Run.Log.Append(timeline.Event{Kind: timeline.AdviceFollowed, Machine: m.Name, Detail: inheritedNodeRule})
-			o.remove(ctx, &m)
-		}
-	}
 	for _, m := range o.Workers(ctx) {
 		// No MachineHealthCheck replaces a host that is lost in its restart.
 		if o.Hurt[m.Name] != nil && m.DeletionTimestamp.IsZero() && probe.ChangeOf(&m).Step == timeline.StepSwitch {
@@ -141,27 +134,27 @@ func (o *operator) unblock(ctx context.Context) {
 	}
 }
 
-// loseNewWorkers returns the workers that the newest snapshot lacks, and tells the judge that a restore deletes their Nodes.
-func (o *operator) loseNewWorkers(ctx context.Context) []clusterv1.Machine {
-	lost := slices.DeleteFunc(o.Workers(ctx), func(m clusterv1.Machine) bool { return slices.Contains(o.savedWorkers, m.Name) })
-	for _, m := range lost {
+// newWorkers returns the workers that the newest snapshot lacks, and tells the judge that a restore takes their Nodes away
+// for a while. Drover restarts these workers.
+func (o *operator) newWorkers(ctx context.Context) []clusterv1.Machine {
+	newer := slices.DeleteFunc(o.Workers(ctx), func(m clusterv1.Machine) bool {
+		return slices.Contains(o.savedWorkers, m.Name) || o.isDisturbed(m.Name)
+	})
+	for _, m := range newer {
 		o.beginFault(&m, timeline.NodeDeleted)
 	}
-	return lost
+	return newer
 }
 
-// deleteRestoredNodes deletes the Nodes of workers that have gone since the snapshot. Those of servers are up to Drover.
-func (o *operator) deleteRestoredNodes(ctx context.Context) {
-	if len(o.savedWorkers) == 0 {
-		return
-	}
-	nodes := &corev1.NodeList{}
-	o.retry(ctx, func(ctx context.Context) error { return o.Workload.List(ctx, nodes) })
-	current := harness.MachineNames(o.Workers(ctx))
-	for _, node := range nodes.Items {
-		if machine := node.Annotations[clusterv1.MachineAnnotation]; slices.Contains(o.savedWorkers, machine) && !slices.Contains(current, machine) {
-			o.Run.Note("deleting the restored Node %s", node.Name)
-			o.retry(ctx, func(ctx context.Context) error { return client.IgnoreNotFound(o.Workload.Delete(ctx, &node)) })
-		}
+// awaitNodes only waits until these workers have a Node again, or are gone.
+func (o *operator) awaitNodes(ctx context.Context, workers []clusterv1.Machine) {
+	for _, worker := range workers {
+		harness.Require(o.waitFor(ctx, "the Node of "+worker.Name, func(ctx context.Context) (bool, string, error) {
+			m := &clusterv1.Machine{}
+			err := o.Run.Management.Get(ctx, client.ObjectKeyFromObject(&worker), m)
+			wait, waits := m.Annotations[controlplanev1.AwaitsNodeAnnotation]
+			return !waits || !m.DeletionTimestamp.IsZero() || !worker.Status.NodeRef.IsDefined(), wait, client.IgnoreNotFound(err)
+		}))
+		o.Run.Log.Append(timeline.Event{Kind: timeline.FaultEnded, Machine: worker.Name, Node: worker.Status.NodeRef.Name})
 	}
 }

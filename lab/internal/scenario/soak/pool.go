@@ -4,17 +4,10 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	infrav1 "github.com/drover-project/drover/lab/api/v1beta2"
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
-	"github.com/drover-project/drover/lab/internal/scenario/probe"
 )
 
 // noPool is the value of --pool with which each Machine gets a new host.
@@ -82,40 +75,5 @@ func (o *operator) tendHosts(ctx context.Context) {
 		clean, cancel := context.WithTimeout(ctx, o.stall)
 		_, _ = o.Run.Script(clean, host, cleanHost+"; rm "+paths.BootstrapFailure+"; setsid sh "+script+" >/dev/null 2>&1 &")
 		cancel()
-	}
-}
-
-// inheritedNodeRule is the rule that advises to delete a Machine with the Node of a removed server.
-const inheritedNodeRule = "never_accept_inherited_node"
-
-// heirs returns the staying workers whose deletion that rule advises.
-func (o *operator) heirs(ctx context.Context) []clusterv1.Machine {
-	named := map[string]bool{}
-	for _, w := range o.TypedPlane(ctx).Status.Waits {
-		for _, blocker := range w.Blockers {
-			named[blocker.Name] = named[blocker.Name] || w.Rule == inheritedNodeRule
-		}
-	}
-	return slices.DeleteFunc(o.Workers(ctx), func(m clusterv1.Machine) bool { return !named[m.Name] || !m.DeletionTimestamp.IsZero() })
-}
-
-// dropStalePasswords deletes the node password of a previous agent that never had its own Node. RKE2 rejects the next
-// Machine on the host until it deletes that Secret itself, which takes 10 minutes.
-func (o *operator) dropStalePasswords(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, harness.LookTimeout)
-	defer cancel()
-	for _, m := range harness.Must(o.ListMachines(ctx)) {
-		secret, host := &corev1.Secret{}, m.Spec.InfrastructureRef.Name
-		key := client.ObjectKey{Namespace: metav1.NamespaceSystem, Name: probe.Hostname(&m) + ".node-password.rke2"}
-		if m.Status.NodeRef.IsDefined() || o.Workload.Get(ctx, key, secret) != nil || len(secret.OwnerReferences) > 0 {
-			continue
-		}
-		// In the lab, all hosts have the same clock. After a failure, the next look tries again.
-		isNewer := fmt.Sprintf(`[ "$(stat -c %%Y /etc/rancher/node/password)" -gt %d ]`, secret.CreationTimestamp.Unix())
-		log, err := o.Run.Script(ctx, host, isNewer+" && journalctl -u rke2-agent | tail -n 1")
-		if err == nil && o.Workload.Delete(ctx, secret) == nil {
-			o.stalePasswords++
-			o.Run.Note("deleted the stale Secret %s for %s, whose agent logs: %s", key.Name, m.Name, harness.OneLine(log))
-		}
 	}
 }

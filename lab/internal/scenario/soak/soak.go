@@ -256,9 +256,6 @@ func (s *soak) play(ctx context.Context, r *harness.Run, steps []step) {
 	if s.git {
 		o.checkGit(ctx)
 	}
-	if o.stalePasswords > 0 {
-		r.Figure(timeline.Figure{Name: "stale node passwords that the operator deleted", Value: strconv.Itoa(o.stalePasswords)})
-	}
 	r.Figure(timeline.Figure{Name: "skipped steps", Value: strconv.Itoa(o.skipped)})
 }
 
