@@ -73,6 +73,8 @@ func newChecked(t *testing.T) *checked {
 	w.worker.Status.NodeRef.Name = "w0"
 	w.worker.Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: oldVersion}
 	w.status(w.worker)
+	w.deployment.Status.AvailableReplicas = new(int32(1))
+	w.status(w.deployment)
 	w.workerExpires(time.Now().AddDate(1, 0, 0))
 	w.kubelet("w0", oldVersion)
 	return w

@@ -45,6 +45,9 @@ func exampleFleet(t *testing.T) []fleet.Cluster {
 			Rule: plan.WaitForMaintenanceWindow, Message: "the rollout waits for the next maintenance window, which opens on Saturday 2026-03-07 22:00 Europe/Berlin",
 		}),
 	} {
+		if cp.Namespace == "shop" {
+			cp.Status.Workers = &controlplanev1.WorkersStatus{Desired: 5, Available: 5}
+		}
 		out = append(out, fleet.ClusterOf(cp))
 	}
 	slices.SortFunc(out, fleet.Compare)

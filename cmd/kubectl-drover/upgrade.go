@@ -38,8 +38,8 @@ If Flux, Argo CD, Helm or another tool owns a version, the command says what to 
 the command again afterwards, to follow the rollout.
 
 Interruptions:
-Ctrl-C, --timeout and --no-wait end only the command, and the servers and the workers go on. The same
-command attaches again, without the checks.
+Ctrl-C, --timeout and --no-wait end only the command, and the servers and the workers go on. The
+same command attaches again, without the checks.
 
 To stop the rollout itself, run "kubectl drover hold". A held cluster gets the version, and waits.
 

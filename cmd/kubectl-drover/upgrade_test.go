@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -95,14 +94,6 @@ func (w *upgraded) report(v controlplanev1.Verdict) {
 	w.status(w.cp)
 }
 
-// settleWorkers stores the status of a MachineDeployment that has nothing to do.
-func (w *upgraded) settleWorkers() {
-	d, one := w.deployment, new(int32(1))
-	w.g.Expect(w.api.Get(w.Context(), client.ObjectKeyFromObject(d), d)).To(Succeed())
-	d.Status = clusterv1.MachineDeploymentStatus{ObservedGeneration: d.Generation, Replicas: one, UpToDateReplicas: one, AvailableReplicas: one}
-	w.status(d)
-}
-
 // versions returns the desired versions of the servers and of the workers.
 func (w *upgraded) versions() []string {
 	w.g.Expect(w.api.Get(w.Context(), client.ObjectKeyFromObject(w.cp), w.cp)).To(Succeed())
@@ -122,7 +113,6 @@ func TestUpgrade(t *testing.T) {
 	w := &upgraded{checked: newChecked(t)}
 	w.kubeconfig = w.operator("upgrader", append(documentedRules(t, "check"), documentedRules(t, "upgrade")...)...)
 	w.report(controlplanev1.Verdict{State: controlplanev1.VerdictSettled})
-	w.settleWorkers()
 	t.Run("nothing changes without a yes", w.withoutYes)
 	t.Run("nothing changes against a check or a tool", w.refusals)
 	t.Run("hold and resume", w.holdAndResume)
@@ -200,30 +190,32 @@ func (w *upgraded) serversThenWorkers(t *testing.T) {
 	w.report(controlplanev1.Verdict{State: controlplanev1.VerdictProgressing, Message: "a step"})
 	first.shows(t, "a step")
 	first.interrupt()
-	first.endsWith(t, exitInProgress, "Run the same command again", "the old version stays in 1 group of workers")
-	w.start(t, "", rollout.Upgrade{Yes: true, NoWait: true}).endsWith(t, 0, "Ready to upgrade the workers", "1 group of workers")
-	w.start(t, "", rollout.Upgrade{Yes: true, Timeout: 200 * time.Millisecond}).endsWith(t, exitInProgress)
-	g.Expect(w.versions()).To(Equal([]string{newVersion, oldVersion}))
-
-	w.report(controlplanev1.Verdict{State: controlplanev1.VerdictSettled})
-	w.run(t, "hold", clustertest.Namespace+"/c")
-	w.start(t, "", rollout.Upgrade{Yes: true, NoWait: true}).endsWith(t, exitBlocked, "Needs you: rollouts are held")
-	g.Expect(w.versions()).To(Equal([]string{newVersion, oldVersion}))
-	w.run(t, "resume", clustertest.Namespace+"/c")
-
-	second := w.start(t, "", rollout.Upgrade{Yes: true})
-	second.shows(t, "Cluster API changes the workers")
-	g.Expect(w.versions()).To(HaveEach(newVersion))
-	w.settleWorkers() // as for a moment after the change
+	first.endsWith(t, exitInProgress, "goes on without the command", "Run the same command again")
 	w.start(t, "", rollout.Upgrade{Timeout: 200 * time.Millisecond}).endsWith(t, exitInProgress, "is already set")
+	g.Expect(w.versions()).To(Equal([]string{newVersion, oldVersion}))
+	g.Expect(w.deployment.Annotations).To(HaveKeyWithValue(controlplanev1.FollowServersAnnotation, newVersion))
+
+	asManager := func() {
+		w.versions()
+		w.edit(w.deployment, func() {
+			w.deployment.Spec.Template.Spec.Version = newVersion
+			w.deployment.Annotations = map[string]string{controlplanev1.FollowedVersionAnnotation: newVersion}
+		})
+	}
+	asManager()
+	w.report(controlplanev1.Verdict{State: controlplanev1.VerdictSettled}) // as for a moment after the change
+	second := w.start(t, "", rollout.Upgrade{Yes: true})
+	second.shows(t, "MachineDeployment workers has got the version")
 	w.edit(w.deployment, func() { w.deployment.Spec.Template.Spec.Version = oldVersion })
 	second.endsWith(t, exitBlocked, "Stopped: the workers have got another version.")
 	g.Expect(w.versions()).To(Equal([]string{newVersion, oldVersion}))
 
 	third := w.start(t, "", rollout.Upgrade{Yes: true})
-	third.shows(t, "Cluster API changes the workers")
+	third.shows(t, "MachineDeployment workers is next")
+	g.Expect(w.versions()).To(Equal([]string{newVersion, oldVersion}))
+	g.Expect(w.deployment.Annotations).To(Equal(map[string]string{controlplanev1.FollowServersAnnotation: newVersion}))
+	asManager()
 	w.edit(w.worker, func() { w.worker.Spec.Version = newVersion })
-	w.settleWorkers()
 	third.endsWith(t, 0, "The upgrade to v1.36.3+rke2r1 is complete.")
 }
 

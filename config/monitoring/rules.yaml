@@ -61,14 +61,14 @@ spec:
         description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts. Unavailable workers have an alert of their own.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
     - alert: DroverWorkersUnavailable
-      expr: max by (namespace, name) (drover_needs_operator{rule="require_available_workers"}) == 1
+      expr: max by (namespace, name) (max_over_time(drover_needs_operator{rule="require_available_workers"}[2m])) == 1
       for: 5m
       labels:
         severity: warning
       annotations:
         summary: Workers of control plane {{ $labels.namespace }}/{{ $labels.name }} are unavailable. Run kubectl drover explain.
         description: The verdict has asked for an operator because of unavailable workers for 5 minutes.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/workers.md#workers-are-unavailable
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/workers-unavailable.md
     - alert: DroverControlPlaneWaits
       expr: |-
         max by (namespace, name, rule) (max_over_time(drover_wait{rule!="upgrade_workers_after_servers"}[10m])) == 1

@@ -192,6 +192,9 @@ type names struct {
 
 func (n *names) Add(request reconcile.Request) { n.added = append(n.added, request.Name) }
 
+// AddAfter is for what can wait, and is not counted.
+func (*names) AddAfter(reconcile.Request, time.Duration) {}
+
 func TestAWorkerThatStopsOrResumesReportingIsObservedAtOnce(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)
 	r := &Reconciler{Client: w.Management}

@@ -45,7 +45,7 @@ const (
 	RunbookSnapshotsMissing = Manual + "operate/snapshots-missing.md"
 
 	RunbookUnreachable        = Manual + "operate/unreachable.md"
-	RunbookWorkersUnavailable = Manual + "workers.md#workers-are-unavailable"
+	RunbookWorkersUnavailable = Manual + "operate/workers-unavailable.md"
 	RunbookWorkerUpgrade      = Manual + "upgrade.md#the-workers-do-not-follow"
 	RunbookWorkerStranded     = Manual + "operate/registration.md#a-worker-does-not-come-back"
 	RunbookEndpointDown       = Manual + "operate/unreachable.md#the-endpoint-is-down"

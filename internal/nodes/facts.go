@@ -114,7 +114,8 @@ func (v *visit) ownerOf(n *corev1.Node, worker *clusterv1.Machine) node.Owner {
 		return node.Other
 	case nodeowner.Marked(n) != "":
 		return node.Own
-	case name != "":
+	// Cluster API names the Node in the Machine also if its write of the annotation has failed.
+	case name != "", n.Spec.ProviderID != "" && !hasOtherID:
 		return node.Unmarked
 	case hasOtherID && workers.NodeWaitOf(worker).AfterRestore:
 		return node.Removed

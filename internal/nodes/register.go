@@ -83,7 +83,7 @@ func (v *visit) advance(ctx context.Context, m *clusterv1.Machine, a *attempt) e
 // restartOf returns the task Prepare of a restart that changes nothing.
 func (v *visit) restartOf(ctx context.Context, m *clusterv1.Machine, id string) (nodetask.Task, error) {
 	w, config := workers.Worker{Machine: m}, &bootstrapv1.RKE2Config{}
-	groups, err := workers.GroupsOf(ctx, v.Client, v.s.ClusterKey())
+	groups, err := v.s.CachedGroups(ctx, v.Client)
 	if err != nil {
 		return nodetask.Task{}, err
 	}

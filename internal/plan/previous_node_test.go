@@ -44,10 +44,10 @@ func TestNodeOfARemovedServer(t *testing.T) {
 			name: "does not keep a failed server", given: healthy(3, dead(3), marked, deleting(3, model.PhaseWaitingForPreDrain), stuck),
 			action: removeFailed(3),
 		},
-		{name: "stays with a worker", given: healthy(3, remains(model.PreviousNode{Worker: "worker-1"})), blames: "worker-1"},
+		{name: "stays with a worker", given: healthy(3, remains(model.PreviousNode{Worker: "worker-1"})), rule: plan.Settled},
 		{
 			name: "holds no server with a worker", given: healthy(2, replicas(3), remains(model.PreviousNode{Worker: "worker-1"})),
-			action: model.CreateMachine{Purpose: model.ScaleUp}, blames: "worker-1",
+			action: model.CreateMachine{Purpose: model.ScaleUp},
 		},
 	})
 }

@@ -215,7 +215,7 @@ func TestRenewalOfAWorkerKeepsItsPods(t *testing.T) {
 		spec.Rollout.InPlace.Mode, spec.Rollout.Before.CertificatesExpiryDays = controlplanev1.InPlacePrefer, ptr.To[int32](30)
 	})
 	w.editNode(func(n *corev1.Node) { n.Spec.Unschedulable = true })
-	w.g.Expect(w.observe()).To(Equal(model.WorkerRestarts{Renewals: model.WorkerQueue{Left: 2, Next: "w0"}}))
+	w.g.Expect(w.observe()).To(Equal(model.WorkerRestarts{Renewals: model.WorkerQueue{Left: 2, Next: "w1"}}))
 	w.editNode(func(n *corev1.Node) { n.Spec.Unschedulable = false })
 	w.switches(model.ForRenewal)
 	w.g.Expect(w.getNode().Spec.Unschedulable || w.terminates(pod)).To(BeFalse())

@@ -129,13 +129,13 @@ func TestHealthyWorkersGoFirst(t *testing.T) {
 	const mistyped = "that fails: 404. Correct the MachineDeployment"
 	// A failure of the restart itself has no kind.
 	kinds := map[string]model.WaitCause{
-		"the Node is not Ready": model.CausePrerequisite, "the Node is cordoned": model.CausePrerequisite, mistyped: model.CausePrerequisite,
+		"Node a is not Ready": model.CausePrerequisite, "Node a is cordoned": model.CausePrerequisite, mistyped: model.CausePrerequisite,
 		"Machine a is paused": model.CauseHold, "MachineDeployment md-a is paused": model.CauseHold,
 		"Machine a is being deleted": model.CauseWork, "Machine a has a change in place": model.CauseWork,
 	}
 	for cause, spoil := range map[string]func(*workerWorld){
-		"the Node is not Ready": func(w *workerWorld) { w.setReady("a", corev1.ConditionUnknown) },
-		"the Node is cordoned": func(w *workerWorld) {
+		"Node a is not Ready": func(w *workerWorld) { w.setReady("a", corev1.ConditionUnknown) },
+		"Node a is cordoned": func(w *workerWorld) {
 			node := w.node("a")
 			node.Spec.Unschedulable = true
 			w.Expect(w.Workload.Update(w.ctx, node)).To(Succeed())

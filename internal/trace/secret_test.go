@@ -66,11 +66,14 @@ var texts = []string{
 	"Survivors.Ahead", "Survivors.WithLeader",
 	"TakeSnapshot.Snapshot",
 	"UnlinkedNode.MachineProviderID", "UnlinkedNode.Name", "UnlinkedNode.ProviderID",
+	"UpgradeWorkers.Group", "UpgradeWorkers.Version",
 	"VirtualIP.Candidates", "VirtualIP.Holder", "VirtualIP.Identity", "VirtualIP.Lease", "VirtualIP.Namespace", "VirtualIP.Problem", "VirtualIP.Term",
 	"VirtualIP.Unmanaged",
 	"Wait.Cause", "Wait.Machine", "Wait.Message", "Wait.Remedies", "Wait.Rule",
 	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock", "Waves.Fleet",
+	"WorkerGroup.Kind", "WorkerGroup.Name", "WorkerGroup.Stage", "WorkerGroup.Unavailable",
 	"WorkerQueue.Next", "WorkerWait.Cause", "WorkerWait.Machine", "WorkerWait.Message",
+	"WorkerWithoutNode.Machine", "WorkerWithoutNode.Problem", "WorkerWithoutNode.Remedy", "Workers.Unread",
 	"WorkloadRollout.Object", "WorkloadRollout.Revision",
 }
 

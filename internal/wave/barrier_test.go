@@ -419,6 +419,20 @@ func TestVersionMustReachTheCanary(t *testing.T) {
 	}
 }
 
+func TestAVersionSoaksOnlyWithTheWorkers(t *testing.T) {
+	old, next := Settings{Version: "v1.35.1+rke2r1"}, Settings{Version: "v1.35.2+rke2r1"}
+	f := newFleet(t, old, old)
+	f.give(production, next)
+	f.give(canary, next)
+	for range 2 {
+		f.now = f.now.Add(soak)
+		f.see(canary, next, Sample{Complete: true, Watched: true, Health: Healthy, HealthyFor: 10 * soak, WorkersLag: "a group lags"})
+		f.expect(Incomplete, Open)
+	}
+	f.complete(canary, next)
+	f.expect(Open, Open)
+}
+
 func TestHoldNamesTheCause(t *testing.T) {
 	f := newFleet(t, files("new"), files("old"), files("old"))
 	f.give(1, files("new"))

@@ -98,6 +98,10 @@ func causesOfSteps() []cause {
 			note: "This is only a warning: rollouts, repairs and later waves go on.",
 		},
 		{
+			name: model.CauseWorkersUnavailable, waitsFor: "workers that are not available, or a worker without its Node", needsOperator: after(model.JoinTime) + " without progress",
+			note: fmt.Sprintf("Without any available worker, Drover needs you after %s. The control plane never stalls, and repairs go on. Later waves wait.", inWords(model.FailureAfter)),
+		},
+		{
 			name: model.CauseDrain, waitsFor: "the pods or volumes of a Node", needsOperator: after(drain) + " without progress",
 			note: fmt.Sprintf("A drain makes progress when its Node has fewer pods or volumes than ever before in that drain. Without progress, the control plane stalls after %s in all. "+
 				"If a pod needs more than %s to end, do not roll back automatically.", untilStalled(drain, model.CauseDrain), inWords(drain)),

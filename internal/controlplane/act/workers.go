@@ -76,8 +76,8 @@ func (a *Actor) setVersion(ctx context.Context, s *scope.Scope, g *workers.Group
 // fillMissingVersions gives a version to the groups whose manifest leaves that to Drover. No worker changes, so this needs
 // no rule. A failure delays no server: the next change of the group or observation tries again.
 func (a *Actor) fillMissingVersions(ctx context.Context, s *scope.Scope) {
-	groups, err := workers.GroupsOf(ctx, a.Client, s.ClusterKey())
-	groups = slices.DeleteFunc(groups, func(g *workers.Group) bool { return g.Template.Version != "" || !g.FollowsAlways() })
+	groups, err := s.CachedGroups(ctx, a.Client)
+	groups = slices.DeleteFunc(slices.Clone(groups), func(g *workers.Group) bool { return g.Template.Version != "" || !g.FollowsAlways() })
 	if err != nil || len(groups) == 0 || s.Paused() {
 		return
 	}

@@ -80,6 +80,16 @@ func TestNodeIsFoundBeforeRKE2MarksIt(t *testing.T) {
 		})
 	}
 
+	t.Run("an agent has joined by hand with the name", func(t *testing.T) {
+		g, node := NewWithT(t), builder.Node("n1")
+		node.Annotations = map[string]string{"rke2.io/node-args": `["agent"]`}
+		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "192.0.2.7"}}
+		w.Create(w.Workload, node)
+		decision := decide(t)
+		g.Expect(w.Workload.Delete(t.Context(), node)).To(Succeed())
+		g.Expect(decision).To(removes)
+	})
+
 	t.Run("the Node can't be read", func(t *testing.T) {
 		w.Workload = interceptor.NewClient(w.Workload, interceptor.Funcs{
 			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {

@@ -106,9 +106,9 @@ func TestPreviousNodes(t *testing.T) {
 	const machine = clusterv1.MachineAnnotation
 	marked := replaceNode(t, w, "n1", corev1.ConditionUnknown, map[string]string{leftBy: "gone-1"})
 	replaceNode(t, w, "n2", corev1.ConditionTrue, map[string]string{machine: "gone-2"})
-	replaceNode(t, w, "n3", corev1.ConditionTrue, map[string]string{leftBy: "gone-3", machine: "worker"})
-	replaceNode(t, w, "n4", corev1.ConditionUnknown, nil)                                  // a user runs the server
-	replaceNode(t, w, "n5", corev1.ConditionUnknown, map[string]string{machine: "worker"}) // a user has labeled the worker
+	replaceNode(t, w, "n3", corev1.ConditionTrue, map[string]string{leftBy: "gone-3", machine: "worker"}) // package nodes looks after the worker
+	replaceNode(t, w, "n4", corev1.ConditionUnknown, nil)                                                 // a user runs the server
+	replaceNode(t, w, "n5", corev1.ConditionUnknown, map[string]string{machine: "worker"})                // a user has labeled the worker
 	for name, providerID := range map[string]string{"gone-6": "pool://host-6", "gone-7": "cloud://gone-7"} {
 		node := clustertest.Node(name)
 		node.Annotations[machine], node.Spec.ProviderID, node.Finalizers = name, providerID, []string{"wrangler.cattle.io/node"}
@@ -119,6 +119,5 @@ func TestPreviousNodes(t *testing.T) {
 		{Name: "gone-6", Machine: "gone-6", Reports: true, Deleting: true},
 		{Name: "n1", Machine: "gone-1", ResourceVersion: marked.ResourceVersion},
 		{Name: "n2", Machine: "gone-2", Reports: true},
-		{Name: "n3", Machine: "gone-3", Reports: true, Worker: "worker"},
 	}))
 }

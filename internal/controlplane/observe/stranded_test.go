@@ -8,6 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -84,4 +85,23 @@ func TestWorkerThatWentOffBeforeItsFirstLease(t *testing.T) {
 	addUnreachableWorker(t, w, "127.63.0.9", time.Time{})
 	w.Workload = withoutLease
 	g.Expect(look(t, w, observer(w, &network{})).StrandedWorkers).To(ConsistOf(HaveField("Knows", ConsistOf("m0"))))
+}
+
+func TestWorkerThatKnowsOnlyThePreviousAddressOfTheServer(t *testing.T) {
+	seen := time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
+	for changedAt, knows := range map[time.Time]OmegaMatcher{seen.Add(time.Hour): BeEmpty(), seen.Add(-time.Hour): ConsistOf("m0")} {
+		w := clustertest.New(t, 0)
+		w.AddServer(0)
+		addUnreachableWorker(t, w, "127.63.0.9", seen)
+		w.Workload = interceptor.NewClient(w.Workload, interceptor.Funcs{
+			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+				if servers, is := obj.(*discoveryv1.EndpointSlice); is {
+					servers.ManagedFields = []metav1.ManagedFieldsEntry{{Time: &metav1.Time{Time: changedAt}}}
+					return nil
+				}
+				return c.Get(ctx, key, obj, opts...)
+			},
+		})
+		NewWithT(t).Expect(look(t, w, observer(w, &network{})).StrandedWorkers).To(ConsistOf(HaveField("Knows", knows)))
+	}
 }

@@ -35,7 +35,7 @@ func (o *Observer) workerGroups(ctx context.Context, s *scope.Scope, observed *m
 	machines, err := s.CachedMachines(ctx, o.Client)
 	var groups []*workers.Group
 	if err == nil {
-		groups, err = workers.GroupsOf(ctx, o.Client, s.ClusterKey())
+		groups, err = s.CachedGroups(ctx, o.Client)
 	}
 	if err != nil {
 		return model.Workers{Unread: err.Error()}

@@ -339,6 +339,9 @@ func TestWhatKeepsACanaryFromSoaking(t *testing.T) {
 			}
 		}
 	}
+	withWorkers := func(workers model.Workers) func(*waves) {
+		return func(w *waves) { w.observe = func(o *model.Observation) { o.Workers = workers } }
+	}
 	for name, c := range map[string]struct {
 		begin func(*waves)
 		want  string
@@ -347,8 +350,11 @@ func TestWhatKeepsACanaryFromSoaking(t *testing.T) {
 		"a version of its topology": {func(w *waves) {
 			w.observe = func(o *model.Observation) { o.Cluster.PendingVersion = "v1.36.3+rke2r1" }
 		}, "has not completed its rollout"},
-		"a failing check":         {failing(false), "has a problem: health check shop fails: no pods"},
-		"a rollout of a workload": {failing(true), "has not been observed healthy"},
+		"workers that are upgraded": {withWorkers(model.Workers{Groups: []model.WorkerGroup{{Stage: model.GroupUpgrading}}}), "has not completed its rollout"},
+		"an unavailable group":      {withWorkers(model.Workers{Groups: []model.WorkerGroup{{Unavailable: "1 of 3"}}}), "has not been observed healthy"},
+		"no running worker":         {withWorkers(model.Workers{AreDown: true}), "has a problem: no worker is available"},
+		"a failing check":           {failing(false), "has a problem: health check shop fails: no pods"},
+		"a rollout of a workload":   {failing(true), "has not been observed healthy"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWaves(t, 0)

@@ -19,6 +19,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 // ErrNoCluster means that the control plane has no owner Cluster, or that the
@@ -68,7 +69,9 @@ type Scope struct {
 	// unconfirmed are the infrastructure machines that only a cache has reported as missing.
 	unconfirmed []*unstructured.Unstructured
 
-	cachedMachines []clusterv1.Machine
+	cachedMachines  []clusterv1.Machine
+	cachedGroups    []*workers.Group
+	hasCachedGroups bool
 }
 
 // Load reads the Scope of a control plane. The reader cached may be cached even if c
@@ -152,6 +155,15 @@ func (s *Scope) CachedMachines(ctx context.Context, cached client.Reader) (_ []c
 		s.cachedMachines, err = s.AllMachines(ctx, cached)
 	}
 	return s.cachedMachines, err
+}
+
+// CachedGroups returns the groups of workers, as CachedMachines does the Machines.
+func (s *Scope) CachedGroups(ctx context.Context, cached client.Reader) (_ []*workers.Group, err error) {
+	if !s.hasCachedGroups {
+		s.cachedGroups, err = workers.GroupsOf(ctx, cached, s.ClusterKey())
+		s.hasCachedGroups = err == nil
+	}
+	return s.cachedGroups, err
 }
 
 func (s *Scope) loadConfig(ctx context.Context, c client.Reader, m *clusterv1.Machine) error {

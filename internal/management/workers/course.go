@@ -55,10 +55,10 @@ func (g *Group) CourseTo(target version.Version, topology *clusterv1.Topology) (
 	// If only the rke2rN changes, Cluster API 1.14.2 finds no order of the versions, and leaves the workers as they are.
 	case g.BelongsToTopology() && !version.SameKubernetes(has, target.String()):
 		return ByTopology, ""
-	case g.VersionOwner() != "":
-		return OwnedByTool, "has its version from " + g.VersionOwner()
 	case g.GetAnnotations()[controlplanev1.FollowedVersionAnnotation] == target.String():
 		return SetBack, "was set back from " + target.String()
+	case g.VersionOwner() != "":
+		return OwnedByTool, "has its version from " + g.VersionOwner()
 	case !g.FollowsAlways() && consent != target.String():
 		return LacksConsent, "has no annotation follow-servers for " + target.String()
 	default:

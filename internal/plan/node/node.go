@@ -112,13 +112,9 @@ var rules = Rules{
 		when: func(f *Facts) bool { return f.isRemoved() && !f.HasMachine && f.ServerMayTakeIt },
 	},
 	{
-		Name: "keep_node_with_pods", Step: Wait,
-		Why:  "A host that has lost its Machine may still run applications, as after the loss of the management cluster.",
-		when: func(f *Facts) bool { return f.isRemoved() && !f.HasMachine && f.mayRunPods() },
-	},
-	{
-		Name: "require_drain_of_inherited_node", Step: AskForDrain,
-		Why:  "Kubernetes deletes the pods of a Node that is gone, without regard to their budgets.",
+		Name: "keep_node_with_pods", Step: AskForDrain,
+		Why: "Kubernetes deletes the pods of a Node that is gone, without regard to their budgets. A host that has lost its Machine " +
+			"may still run applications, as after the loss of the management cluster.",
 		when: func(f *Facts) bool { return f.isRemoved() && !f.AfterRestore && f.mayRunPods() },
 	},
 	{

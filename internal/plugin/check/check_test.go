@@ -27,7 +27,7 @@ func ready() *upgrade {
 		Namespace: "shop", Name: "prod", Hosts: known(make([]Host, 5)),
 		Observation: model.Observation{
 			Now: now, ControlPlane: model.ControlPlane{Name: "prod-cp", Replicas: 3, MaxSurge: 1, Initialized: true},
-			Etcd: model.Etcd{Members: known([]model.Member{}), Path: model.PortForward},
+			Etcd: model.Etcd{Members: known([]model.Member{}), Path: model.PortForward}, Workers: model.Workers{Desired: 2, Available: 2},
 		},
 		Settings:  []Settings{{Object: "RKE2ControlPlane prod-cp", Added: known(Admission{})}, {Added: known(Admission{})}},
 		Holds:     known([]Hold{}),
@@ -255,7 +255,7 @@ func TestACauseIsShownOnce(t *testing.T) {
 
 func TestTableOfManyClusters(t *testing.T) {
 	g, table, u := NewWithT(t), Table{Width: 9}, ready()
-	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  all            passed   14 passed\n"))
+	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  all            passed   15 passed\n"))
 	for i := range maxShown + 2 {
 		u.Step.Errors = append(u.Step.Errors, fmt.Sprint("\x1b[2J", i))
 	}
@@ -263,6 +263,14 @@ func TestTableOfManyClusters(t *testing.T) {
 	u.Unreadable = "forbidden"
 	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  version        UNKNOWN  forbidden\n" +
 		strings.Repeat(" ", 35) + "Also unknown: " + strings.Join(Names()[1:], ", ") + "\n"))
+}
+
+func TestWorkersThatAreUnavailable(t *testing.T) {
+	g, u := NewWithT(t), ready()
+	u.Observation.Workers = model.Workers{Desired: 3, Available: 1, Groups: []model.WorkerGroup{{Unavailable: "1 of 3"}}}
+	g.Expect(NewReport(u.Options, []Cluster{u.judge()}).Text()).To(MatchRegexp(`workers +warning +1 of 3`))
+	u.Observation.Workers.Available = 0
+	g.Expect(NewReport(u.Options, []Cluster{u.judge()}).Text()).To(MatchRegexp(`workers +BLOCKED +no worker is available`))
 }
 
 func TestTheGuideShowsWhatIsPrinted(t *testing.T) {

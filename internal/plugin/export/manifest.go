@@ -28,12 +28,13 @@ var lastingSettings = []string{
 	controlplanev1.AcceptedTemplatesAnnotation, controlplanev1.HoldRolloutAnnotation, controlplanev1.IgnoredChartsAnnotation,
 	controlplanev1.InPlaceAnnotation, controlplanev1.LoadBalancerExclusionAnnotation, controlplanev1.RemediateSingleServerAnnotation,
 	controlplanev1.RolloutOrderAnnotation, controlplanev1.PassWaveAnnotation, controlplanev1.PassStopAnnotation, controlplanev1.IgnoredHealthChecksAnnotation,
+	controlplanev1.FollowServersAnnotation,
 }
 
 // lastingRecords are the annotations with one of these prefixes that Drover sets, and that stay.
 var lastingRecords = []string{
 	// A change that was rolled back stays stopped, and a pass keeps its revision.
-	controlplanev1.WaveRecordAnnotation,
+	controlplanev1.WaveRecordAnnotation, controlplanev1.FollowedVersionAnnotation,
 	// The cluster has data, so no empty cluster starts in its place.
 	controlplanev1.InitializedAnnotation,
 	// Which tokens, CAs and service domain the data have.

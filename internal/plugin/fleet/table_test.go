@@ -23,7 +23,7 @@ func TestTableFitsTheTerminal(t *testing.T) {
 		}
 	}
 	g.Expect(lines(0)[1]).To(And(ContainSubstring(c.Name), HaveSuffix(c.Message)))
-	g.Expect(strings.Fields(lines(120)[0])).To(HaveLen(10))
+	g.Expect(strings.Fields(lines(120)[0])).To(HaveLen(11))
 	g.Expect(strings.Fields(lines(80)[0])).To(Equal([]string{"NAMESPACE", "NAME", "STATE", "VERSION", "UPDATED", "SINCE", "MESSAGE"}))
 	g.Expect(lines(80)[1]).To(MatchRegexp(`^shop +long-\S+…\S*0042 +blocked! +1.36.3 +3/3 +60m$`))
 	c.Message = "Machine prod-servers-kzs7w is being drained: Pod shop/cart-0: cannot evict pod as it would violate the pod's disruption budget"

@@ -28,7 +28,7 @@ var widths = map[reflect.Type]int{
 	reflect.TypeFor[NodeState]():            2,
 	reflect.TypeFor[OperationKind]():        1,
 	reflect.TypeFor[model.RestartPurpose](): 2,
-	reflect.TypeFor[DueWorker]():            3,
+	reflect.TypeFor[DueWorker]():            4,
 	reflect.TypeFor[Phase]():                3,
 	reflect.TypeFor[ChangeState]():          4,
 	reflect.TypeFor[RemovalState]():         2,

@@ -67,6 +67,7 @@ var rulesLeftOut = []mutation{
 	{name: plan.RollBackOnlySingleServer, run: rollingBack(environment.ScaleUp, environment.ScaleUp), breach: "I42"},
 	{name: plan.NeverRollBackOwnCluster, run: rollingBackItself(), breach: "I42"},
 	{name: plan.RenewWorkerCertificates, run: renewingWorker(), breach: "I3"},
+	{name: plan.UpgradeWorkersAfterServers, run: withGroups(inPlace(1, environment.Prefer)), breach: "I3"},
 	{name: plan.RebootWorkersAfterServers, run: rebooting(1), breach: "I3"},
 	{name: plan.VerifyDataBeforeRestore, run: restoring(1), breach: "I19"},
 	{name: plan.AcceptLossBeforeRestore, run: restoring(1), breach: "I20"},

@@ -9,6 +9,8 @@ func siteRuns() []Run {
 		{Name: controlPlane(3, 1) + ", reboot", Failures: "any one fault", Explorations: RebootFaults(3)},
 		{Name: controlPlane(1, 1) + ", rollback", Failures: "a bad change and any other fault", Explorations: RollbackFaults()},
 		{Name: controlPlane(1, 1) + ", without a bucket", Failures: "a restore and any other fault", Explorations: HostRestoreFaults(1)},
+		{Name: controlPlane(1, 1) + ", groups of workers", Failures: "any one fault", Explorations: GroupFaults(1)},
+		{Name: controlPlane(3, 1) + ", groups of workers", Failures: "any one fault", Explorations: GroupFaults(3)},
 	}
 }
 
@@ -26,6 +28,15 @@ func RebootFaults(servers int) []Options {
 		o.Reboot = true
 		o.Worker = environment.WorkerAwaitsReboot
 		out = append(out, o)
+	}
+	return out
+}
+
+// GroupFaults returns an exploration for any one fault during an upgrade that two groups of workers follow.
+func GroupFaults(servers int) []Options {
+	out := InPlaceFaults(servers, 1)
+	for i := range out {
+		out[i].Worker = environment.TwoGroupsDue
 	}
 	return out
 }

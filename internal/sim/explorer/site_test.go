@@ -22,6 +22,26 @@ func renewingWorker() Options {
 	return o
 }
 
+// withGroups adds two groups of workers that follow the servers.
+func withGroups(o Options) Options {
+	o.Worker = environment.TwoGroupsDue
+	return o
+}
+
+func TestWorkersFollowTheServers(t *testing.T) {
+	for _, o := range []Options{
+		inPlace(1, environment.Prefer), inPlace(3, environment.Never), gated(withSchedule(inPlace(3, environment.Prefer))),
+		withoutHealthCheck(inPlace(1, environment.Prefer, environment.BadChange)), withoutHealthCheck(rollingBack(environment.BadChange)),
+		inPlace(3, environment.Prefer, environment.HostFailure), renewing(withSchedule(inPlace(1, environment.Prefer))),
+	} {
+		mustHoldInPlace(t, withGroups(o))
+	}
+}
+
+func TestARestoreAfterABadChange(t *testing.T) {
+	mustHoldInPlace(t, withoutHealthCheck(inPlace(1, environment.Prefer, environment.BadChange, environment.RestoreRequest)))
+}
+
 func restoringOnHost(servers int, faults ...environment.Fault) Options {
 	return inPlace(servers, environment.Prefer, append(faults, environment.HostRestoreRequest)...)
 }
@@ -74,7 +94,7 @@ func TestNoWaitOfAChangeHidesARenewal(t *testing.T) {
 
 func TestSingleServerAndAnyFault(t *testing.T) {
 	need.Time(t)
-	for _, all := range [][]Options{RebootFaults(1), RollbackFaults(), HostRestoreFaults(1), RenewalFaults(1)} {
+	for _, all := range [][]Options{RebootFaults(1), RollbackFaults(), HostRestoreFaults(1), RenewalFaults(1), GroupFaults(1)} {
 		for _, o := range all {
 			mustHoldInPlace(t, o)
 		}

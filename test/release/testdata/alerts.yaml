@@ -170,7 +170,7 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod, rule: join_one_server_at_a_time}
       exp_annotations:
         summary: Control plane shop/prod needs an operator under rule join_one_server_at_a_time. Run kubectl drover explain.
-        description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts.
+        description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts. Unavailable workers have an alert of their own.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
   - {eval_time: 59m, alertname: DroverControlPlaneWaits, exp_alerts: []}
   - eval_time: 1h
@@ -179,7 +179,7 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod, rule: join_one_server_at_a_time}
       exp_annotations:
         summary: Control plane shop/prod waits under rule join_one_server_at_a_time. Run kubectl drover explain.
-        description: A control plane has waited under one rule for 1 hour. Waits for a maintenance window or a rollout slot do not count.
+        description: A control plane has waited under one rule for 1 hour. Waits for a maintenance window, a rollout slot or the upgrade of workers do not count.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
   - {eval_time: 119m, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
   - eval_time: 2h
@@ -188,7 +188,7 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
         summary: Control plane shop/prod has not matched its spec for 2 hours. Run kubectl drover explain.
-        description: A control plane has not matched its spec for 2 hours. The time begins again after a wait for a maintenance window or a rollout slot.
+        description: A control plane has not matched its spec for 2 hours. The time begins again after a wait for a maintenance window, a rollout slot or the upgrade of workers.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/rollouts.md#what-a-rollout-waits-for
   - {eval_time: 179m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
   - eval_time: 3h
@@ -255,6 +255,29 @@ tests:
     values: 1x190
   alert_rule_test:
   - {eval_time: 3h, alertname: DroverRolloutKeepsPlace, exp_alerts: *RolloutKeepsPlace}
+
+- name: the workers of one cluster are unavailable, and those of another are upgraded for hours
+  interval: 1m
+  input_series:
+  - series: drover_needs_operator{namespace="shop", name="prod", rule="require_available_workers", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200
+  - series: drover_wait{namespace="shop", name="large", rule="upgrade_workers_after_servers", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200
+  - series: drover_settled{namespace="shop", name="large", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x200
+  alert_rule_test:
+  - {eval_time: 4m, alertname: DroverWorkersUnavailable, exp_alerts: []}
+  - eval_time: 6m
+    alertname: DroverWorkersUnavailable
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: Workers of control plane shop/prod are unavailable. Run kubectl drover explain.
+        description: The verdict has asked for an operator because of unavailable workers for 5 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/workers-unavailable.md
+  - {eval_time: 190m, alertname: DroverControlPlaneNeedsOperator, exp_alerts: []}
+  - {eval_time: 190m, alertname: DroverControlPlaneWaits, exp_alerts: []}
+  - {eval_time: 190m, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
 
 - name: upkeep fails across a restart
   interval: 1m

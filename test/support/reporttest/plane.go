@@ -50,7 +50,7 @@ func (p *Plane) Report() report.Report {
 	in := report.Input{
 		ControlPlane: p.Object, Cluster: &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Name: p.Cluster.Name}},
 		Observation: s, Decision: plan.Decide(s), Failures: p.Failures, Refused: p.Refused, LastContact: p.lastContact,
-		Order: plan.DepartureOrder(s), Restarts: plan.RestartOrder(s), Held: plan.RolloutHeld(s),
+		Order: plan.DepartureOrder(s), Restarts: plan.RestartOrder(s), Held: plan.RolloutHeld(s), UpgradesWorkers: plan.UpgradesWorkers(s),
 	}
 	for _, m := range p.Machines {
 		in.Machines = append(in.Machines, p.object(m))

@@ -1,0 +1,238 @@
+package nodes
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/workers"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
+)
+
+// site is a cluster with one server.
+type site struct {
+	*clustertest.World
+	t      *testing.T
+	g      Gomega
+	keeper *Keeper
+	now    time.Time
+	// reads counts those of the workload cluster.
+	reads int
+}
+
+func newSite(t *testing.T) *site {
+	s := &site{World: clustertest.New(t, 0), t: t, g: NewWithT(t), now: time.Now()}
+	s.AddServer(0)
+	s.Workload = interceptor.NewClient(s.Workload, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+			s.reads++
+			return c.Get(ctx, key, o, options...)
+		},
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+			s.reads++
+			return c.List(ctx, list, options...)
+		},
+	})
+	s.keeper = &Keeper{
+		Client: s.Management, Live: s.Management, Clusters: workload.New(s.Connections()), Recorder: events.NewFakeRecorder(100),
+		Now: func() time.Time { return s.now },
+	}
+	return s
+}
+
+// passes lets the Keeper run for some minutes.
+func (s *site) passes(minutes int) {
+	for range minutes {
+		scope := s.Scope()
+		scope.ControlPlane.Status.Initialization.ControlPlaneInitialized = new(true)
+		s.keeper.Continue(s.t.Context(), scope)
+		s.now = s.now.Add(time.Minute)
+	}
+}
+
+// worker adds a Machine for which Cluster API has found the Node of a host. Without a host, it has not.
+func (s *site) worker(name, host string, annotations ...string) *clusterv1.Machine {
+	m := builder.Worker(s.Cluster, name)
+	m.UID, m.Spec.ProviderID = types.UID(name), "pool://"+host
+	for _, key := range annotations {
+		metav1.SetMetaDataAnnotation(&m.ObjectMeta, key, "")
+	}
+	s.Create(s.Management, m)
+	m.Status.NodeRef.Name = host
+	m.Status.NodeInfo = &corev1.NodeSystemInfo{Architecture: "amd64", OperatingSystem: "linux", KubeletVersion: builder.Version}
+	s.g.Expect(s.Management.Status().Update(s.t.Context(), m)).To(Succeed())
+	return m
+}
+
+// node adds the Node of a host with its password. machine is empty until Cluster API has written its annotations.
+func (s *site) node(host, machine string, changes ...func(*corev1.Node)) {
+	n := builder.Node(host)
+	n.Spec.ProviderID, n.Annotations = "pool://"+host, map[string]string{}
+	if machine != "" {
+		n.Annotations = map[string]string{
+			clusterv1.MachineAnnotation: machine, clusterv1.ClusterNameAnnotation: s.Cluster.Name, clusterv1.ClusterNamespaceAnnotation: s.Cluster.Namespace,
+		}
+	}
+	for _, change := range changes {
+		change(n)
+	}
+	s.Create(s.Workload, n)
+	s.password(workload.SystemNamespace, host+passwordSuffix)
+}
+
+func (s *site) password(namespace, name string) {
+	s.Create(s.Workload, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}})
+}
+
+func silent(n *corev1.Node)   { n.Status.Conditions[0].Status = corev1.ConditionUnknown }
+func cordoned(n *corev1.Node) { n.Spec.Unschedulable = true }
+
+func markedFor(machine string) func(*corev1.Node) {
+	return func(n *corev1.Node) { n.Annotations[controlplanev1.FirstMachineAnnotation] = machine }
+}
+
+// marks returns the mark of each Node but that of the server.
+func (s *site) marks() map[string]string {
+	list, out := &corev1.NodeList{}, map[string]string{}
+	s.g.Expect(s.Workload.List(s.t.Context(), list)).To(Succeed())
+	for _, n := range list.Items {
+		out[n.Name] = n.Annotations[controlplanev1.FirstMachineAnnotation]
+	}
+	delete(out, "n0")
+	return out
+}
+
+func (s *site) passwords() (out []string) {
+	list := &corev1.SecretList{}
+	s.g.Expect(s.Workload.List(s.t.Context(), list)).To(Succeed())
+	for _, secret := range list.Items {
+		out = append(out, strings.TrimSuffix(secret.Name, passwordSuffix))
+	}
+	return out
+}
+
+func (s *site) tasks(host string) []corev1.Pod {
+	list := &corev1.PodList{}
+	s.g.Expect(s.Workload.List(s.t.Context(), list)).To(Succeed())
+	return slices.DeleteFunc(list.Items, func(p corev1.Pod) bool { return p.Spec.NodeName != host })
+}
+
+func (s *site) current(m *clusterv1.Machine) *clusterv1.Machine {
+	s.g.Expect(s.Management.Get(s.t.Context(), client.ObjectKeyFromObject(m), m)).To(Succeed())
+	return m
+}
+
+func TestWorkersGetTheirMarkAndThenCostNoRequest(t *testing.T) {
+	s := newSite(t)
+	s.worker("first", "a")
+	s.node("a", "first")
+	s.worker("second", "b")
+	s.node("b", "") // the write of Cluster API has met a conflict
+	s.passes(1)
+	s.g.Expect(s.marks()).To(Equal(map[string]string{"a": "first", "b": "second"}))
+	s.reads = 0
+	s.passes(60)
+	s.g.Expect(s.reads).To(BeZero())
+}
+
+func TestOnlyTheIdleNodesOfRemovedWorkersGo(t *testing.T) {
+	s := newSite(t)
+	s.node("off", "gone-1", silent)
+	s.node("drained", "gone-2", cordoned)
+	s.node("runs", "gone-3")
+	s.node("by-hand", "", silent)
+	s.node("other-cluster", "gone-4", silent, func(n *corev1.Node) { n.Annotations[clusterv1.ClusterNameAnnotation] = "other" })
+	s.node("server", "gone-5", silent, func(n *corev1.Node) { n.Labels = clustertest.Node("n1").Labels })
+	s.worker("new", "")
+	s.passes(3)
+	s.g.Expect(s.marks()).To(Equal(map[string]string{"runs": "", "by-hand": "", "other-cluster": "", "server": ""}))
+	s.g.Expect(s.passwords()).To(ConsistOf("runs", "by-hand", "other-cluster", "server"))
+}
+
+func TestThePasswordOfAWorkerThatNeverJoinedGoes(t *testing.T) {
+	s := newSite(t)
+	s.node("by-hand", "")
+	m := s.worker("failed", "")
+	s.passes(1)
+	s.password(workload.SystemNamespace, "a.example.com"+passwordSuffix)
+	s.password(workload.SystemNamespace, "rke2-serving")
+	s.password("default", "elsewhere"+passwordSuffix)
+	s.passes(1)
+	s.g.Expect(s.passwords()).To(ContainElement("a.example.com"))
+	s.g.Expect(s.Management.Delete(t.Context(), m)).To(Succeed())
+	s.passes(1)
+	s.g.Expect(s.passwords()).To(ConsistOf("by-hand", "rke2-serving", "elsewhere"))
+}
+
+func TestAWorkerGetsRidOfAnInheritedNode(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("new", "a")
+	s.node("a", "new", markedFor("gone"), cordoned)
+	s.passes(3)
+	s.g.Expect(s.marks()).To(BeEmpty())
+	s.g.Expect(s.passwords()).NotTo(ContainElement("a"))
+	s.g.Expect(s.current(m).Annotations).To(HaveKey(clusterv1.MachineSkipRemediationAnnotation))
+	s.g.Expect(s.tasks("a")).To(HaveLen(1), workers.NodeWaitOf(m).Problem)
+
+	s.node("a", "new")
+	s.passes(2)
+	s.g.Expect(s.marks()).To(Equal(map[string]string{"a": "new"}))
+	s.g.Expect(s.current(m).Annotations).To(BeEmpty())
+	s.g.Expect(s.tasks("a")).To(BeEmpty())
+}
+
+func TestAnInheritedNodeWithPodsWaitsForADrain(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("new", "a")
+	s.node("a", "new", markedFor("gone"))
+	s.passes(30)
+	s.g.Expect(s.marks()).To(HaveKey("a"))
+	s.g.Expect(workers.NodeWaitOf(s.current(m)).Remedy).To(HavePrefix("drain the Node"))
+}
+
+func TestWorkersAfterARestore(t *testing.T) {
+	s := newSite(t)
+	same, failed, reinstalled := s.worker("same", "a"), s.worker("failed", "b"), s.worker("reinstalled", "c")
+	added, protected := s.worker("added", "d"), s.worker("protected", "e", controlplanev1.SkipRestartAnnotation)
+	paused := s.worker("paused", "f", clusterv1.PausedAnnotation)
+	s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).To(Succeed())
+	s.node("a", "same", markedFor("same"))
+	s.node("b", "failed", markedFor("failed"), silent)
+	s.node("c", "reinstalled", markedFor("gone"))
+	isKept := func(m *clusterv1.Machine) bool { return workers.IsKeptForNode(s.current(m)) }
+
+	s.passes(3)
+	s.g.Expect(s.marks()).To(Equal(map[string]string{"a": "same", "b": "failed"}))
+	s.g.Expect([]bool{isKept(same), isKept(paused)}).To(HaveEach(false))
+	s.g.Expect([]bool{isKept(failed), isKept(reinstalled), isKept(added), isKept(protected)}).To(HaveEach(true))
+	for host, want := range map[string]int{"a": 0, "b": 0, "c": 1, "d": 1, "e": 0, "f": 0} {
+		s.g.Expect(s.tasks(host)).To(HaveLen(want), host)
+	}
+	s.g.Expect(workers.NodeWaitOf(protected).Remedy).To(Equal(restartByHand))
+
+	s.passes(10)
+	s.g.Expect(isKept(failed)).To(BeFalse(), "its MachineHealthCheck replaces the worker")
+	s.g.Expect(isKept(protected)).To(BeTrue())
+}
+
+func TestWhoDeletesANodeMeansIt(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("w", "a")
+	s.passes(3)
+	s.g.Expect(s.current(m).Annotations).To(BeEmpty())
+	s.g.Expect(s.tasks("a")).To(BeEmpty())
+}

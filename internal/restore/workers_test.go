@@ -1,0 +1,47 @@
+package restore
+
+import (
+	"testing"
+
+	. "github.com/onsi/gomega"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/test/support/builder"
+	"github.com/drover-project/drover/test/support/clustertest"
+)
+
+func TestTheConfirmationNamesTheWorkersThatDiffer(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	add := func(name, host, annotation string) {
+		m := builder.Worker(w.Cluster, name)
+		m.Annotations = map[string]string{annotation: ""}
+		w.Create(w.Management, m)
+		m.Status.NodeRef.Name = host
+		g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
+	}
+	add("same", "a", "other")
+	add("leaves", "b", "other")
+	nodes := []file.Node{
+		{Name: "a", Machine: "same"}, {Name: "b", Machine: "leaves"}, {Name: "c", Machine: "gone"}, {Name: "by-hand"}, {Name: "n0", Machine: "m0", Server: true},
+	}
+	verifier, rec := &Verifier{Live: w.Management}, &record.Record{}
+	var err error
+	rec.Workers, err = verifier.workerNodes(t.Context(), w.Scope(), rec, nodes)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(compareWorkers(t.Context(), w.Management, w.Scope(), rec)).To(Equal("The restore leaves out the Nodes whose Machines are gone: c"))
+
+	// The workers change while the restore waits for its confirmation.
+	g.Expect(w.Management.Delete(t.Context(), builder.Worker(w.Cluster, "leaves"))).To(Succeed())
+	add("reinstalled", "b", "other")
+	add("added", "d", "other")
+	add("protected", "e", controlplanev1.SkipRotationAnnotation)
+	add("paused", "f", clusterv1.PausedAnnotation)
+	g.Expect(compareWorkers(t.Context(), w.Management, w.Scope(), rec)).To(And(
+		ContainSubstring("since they joined: added, reinstalled."), ContainSubstring("after the restore: protected."), ContainSubstring("pause first: paused.")))
+
+	rec.OtherCluster = "lost"
+	g.Expect(verifier.workerNodes(t.Context(), w.Scope(), rec, nodes)).To(HaveField("Omitted", BeEmpty()), "these workers may still run")
+}
