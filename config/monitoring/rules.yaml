@@ -52,7 +52,9 @@ spec:
     rules:
     # The time is longer than the range, so a short wait does not fire.
     - alert: DroverControlPlaneNeedsOperator
-      expr: max by (namespace, name, rule) (max_over_time(drover_needs_operator{rule!="require_available_workers"}[5m])) == 1
+      expr: |-
+        max by (namespace, name, rule) (max_over_time(drover_needs_operator[5m])) == 1
+        unless on (namespace, name) drover_verdict{cause="WorkersUnavailable"}
       for: 15m
       labels:
         severity: warning
@@ -61,7 +63,7 @@ spec:
         description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts. Unavailable workers have an alert of their own.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
     - alert: DroverWorkersUnavailable
-      expr: max by (namespace, name) (max_over_time(drover_needs_operator{rule="require_available_workers"}[2m])) == 1
+      expr: max by (namespace, name) (max_over_time(drover_verdict{state="NeedsOperator", cause="WorkersUnavailable"}[2m])) == 1
       for: 5m
       labels:
         severity: warning
@@ -71,8 +73,9 @@ spec:
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/workers-unavailable.md
     - alert: DroverControlPlaneWaits
       expr: |-
-        max by (namespace, name, rule) (max_over_time(drover_wait{rule!="upgrade_workers_after_servers"}[10m])) == 1
+        max by (namespace, name, rule) (max_over_time(drover_wait[10m])) == 1
         unless on (namespace, name) max_over_time(drover_verdict{cause=~"Window|Queue"}[10m])
+        unless on (namespace, name) max_over_time(drover_workers_upgrading[10m]) == 1
       for: 1h
       labels:
         severity: warning
@@ -85,7 +88,7 @@ spec:
       expr: |-
         max by (namespace, name) (max_over_time(drover_settled[10m])) == 0
         unless on (namespace, name) max_over_time(drover_verdict{cause=~"Window|Queue"}[10m])
-        unless on (namespace, name) max_over_time(drover_wait{rule="upgrade_workers_after_servers"}[10m])
+        unless on (namespace, name) max_over_time(drover_workers_upgrading[10m]) == 1
       for: 2h
       labels:
         severity: warning

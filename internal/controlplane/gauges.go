@@ -113,7 +113,7 @@ func (s *state) decide(observed model.Observation, d model.Decision, v verdict.R
 	s.hasSlot = observed.ControlPlane.Slot == model.SlotTaken
 	s.needsOperator = v.Rules
 	s.servers = serversOf(observed)
-	s.workerCounts = workerCounts{observed.Workers.Desired, observed.Workers.Available, len(observed.LaggingGroups())}
+	s.workerCounts = workerCountsOf(observed, d)
 	for _, w := range d.Waits {
 		if !slices.Contains(s.waits, w.Rule) {
 			s.waits = append(s.waits, w.Rule)

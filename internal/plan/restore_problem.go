@@ -112,5 +112,6 @@ func hasRevertedSpec(m *model.Machine) bool {
 	if c == nil {
 		return false
 	}
-	return c.AfterRevert || (c.Purpose == model.ForChange && c.State == model.ChangeReverted && c.Desired)
+	isRevertedChange := c.Purpose == model.ForChange && c.State == model.ChangeReverted
+	return c.AfterRevert || (isRevertedChange && c.Desired)
 }

@@ -26,7 +26,7 @@ var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "test/support/storytest",
 	"internal/plan/worker", "test/sim/workers", "internal/wave", "test/sim/waves", "test/support/reach",
-	"internal/plan/remediation", "test/sim/remediations", "internal/release", "internal/input/effective",
+	"internal/plan/node", "test/sim/nodes", "internal/plan/remediation", "test/sim/remediations", "internal/release", "internal/input/effective",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 
@@ -35,7 +35,7 @@ var forbidden = []string{"k8s.io", "sigs.k8s.io", "net", "os/exec", "database/sq
 
 // pureImports are the packages of the standard library that a pure package may import.
 var pureImports = []string{
-	"bufio", "bytes", "cmp", "container/heap", "encoding/binary", "encoding/json", "errors", "fmt", "io", "maps", "math", "math/bits",
+	"bufio", "bytes", "cmp", "container/heap", "encoding/binary", "encoding/json", "errors", "fmt", "hash/fnv", "io", "maps", "math", "math/bits",
 	"path", "reflect", "regexp", "runtime", "slices", "strconv", "strings", "sync", "time", "unicode", "unsafe",
 }
 

@@ -99,7 +99,7 @@ var rules = Rules{
 	{
 		Name: "keep_worker_with_foreign_node", Step: Keep,
 		Why:  "A MachineHealthCheck deletes a worker as soon as the Node with its name is deleted.",
-		when: func(f *Facts) bool { return f.HasMachine && !f.Kept && (f.Owner == Removed || f.Owner == Leaving) },
+		when: func(f *Facts) bool { return f.HasMachine && !f.Kept && f.isOfPreviousMachine() },
 	},
 	{
 		Name: "wait_for_node_deletion", Step: Wait,
@@ -150,6 +150,8 @@ var rules = Rules{
 }
 
 func (f *Facts) isKeptForRestore() bool { return f.Kept && f.AfterRestore }
+
+func (f *Facts) isOfPreviousMachine() bool { return f.Owner == Removed || f.Owner == Leaving }
 
 func (f *Facts) isRemoved() bool { return f.Owner == Removed && !f.Deleting }
 

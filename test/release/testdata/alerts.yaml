@@ -263,6 +263,10 @@ tests:
     values: 1x200
   - series: drover_wait{namespace="shop", name="large", rule="upgrade_workers_after_servers", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x200
+  - series: drover_verdict{namespace="shop", name="prod", state="NeedsOperator", cause="WorkersUnavailable", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200
+  - series: drover_workers_upgrading{namespace="shop", name="large", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200
   - series: drover_settled{namespace="shop", name="large", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 0x200
   alert_rule_test:
