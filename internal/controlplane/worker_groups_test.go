@@ -88,5 +88,5 @@ func TestANewGroupGetsItsVersionAndCountsInTheVerdict(t *testing.T) {
 	w.g.Expect(w.awaitWait(plan.RequireAvailableWorkers).Message).To(Equal("MachineDeployment workers has 0 of 1 workers available"))
 	count(1)
 	w.g.Eventually(w.get).WithTimeout(patience).Should(And(
-		HaveField("Status.Verdict.State", controlplanev1.VerdictSettled), HaveField("Status.Workers.Available", BeEquivalentTo(1))))
+		HaveField("Status.Waits", BeEmpty()), HaveField("Status.Workers.Available", BeEquivalentTo(1))))
 }

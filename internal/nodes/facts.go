@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plan/node"
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/drainrule"
 )
 
 // ownerKeys are the annotations from which subjects chooses.
@@ -25,6 +27,8 @@ type subject struct {
 	machine *clusterv1.Machine
 	listed  *metav1.PartialObjectMetadata
 	name    string
+	// other is a Node of another name that Cluster API has found for the Machine, empty for none.
+	other string
 }
 
 func (s subject) mayNeedMoreThanMark() bool {
@@ -35,11 +39,14 @@ func (s subject) mayNeedMoreThanMark() bool {
 // come first, because a pass may end early.
 func (v *visit) subjects(listed map[string]*metav1.PartialObjectMetadata) []subject {
 	var urgent, others []subject
-	unnamed, exists := maps.Clone(listed), map[string]bool{}
+	unnamed, exists, found := maps.Clone(listed), map[string]bool{}, map[string]string{}
+	for name, n := range listed {
+		found[nodeowner.Of(n)] = name
+	}
 	for i := range v.machines {
 		m := &v.machines[i]
 		exists[m.Name] = true
-		one := subject{machine: m, name: m.Status.NodeRef.Name, listed: listed[m.Status.NodeRef.Name]}
+		one := subject{machine: m, name: m.Status.NodeRef.Name, listed: listed[m.Status.NodeRef.Name], other: found[m.Name]}
 		delete(unnamed, one.name)
 		switch isSettled := one.listed == nil || nodeowner.Marked(one.listed) == m.Name; {
 		case !workers.Is(m), isSettled && !workers.IsKeptForNode(m):
@@ -65,12 +72,15 @@ func factsOfMachine(m *clusterv1.Machine) node.Facts {
 	}
 }
 
-// facts describes a worker with its Node. One of them may be nil.
-func (v *visit) facts(m *clusterv1.Machine, n *corev1.Node) node.Facts {
-	var f node.Facts
+// facts describes a subject with its Node, which may be nil.
+func (v *visit) facts(ctx context.Context, one subject, n *corev1.Node) (f node.Facts, err error) {
+	m := one.machine
 	if m != nil {
 		f = factsOfMachine(m)
 		f.HadTime = f.Kept && v.memory.waited(m.UID, v.Now()) >= returnTime
+		f.HasOtherNode = one.other != ""
+	} else {
+		f.HadTime = v.Now().Sub(v.memory.dataSince) >= evictionTime
 	}
 	f.ServerMayTakeIt = slices.ContainsFunc(v.machines, func(m clusterv1.Machine) bool { return !workers.Is(&m) && !m.Status.NodeRef.IsDefined() })
 	if n != nil {
@@ -80,7 +90,17 @@ func (v *visit) facts(m *clusterv1.Machine, n *corev1.Node) node.Facts {
 		f.Cordoned = n.Spec.Unschedulable
 		f.Deleting = !n.DeletionTimestamp.IsZero()
 	}
-	return f
+	if f.Owner == node.Removed {
+		var pods []corev1.Pod
+		pods, err = v.cluster.PodsOn(ctx, n.Name)
+		f.HasPods = slices.ContainsFunc(pods, isApplication)
+	}
+	return f, err
+}
+
+// isApplication reports whether a drain would wait for a pod.
+func isApplication(pod corev1.Pod) bool {
+	return drainrule.OwnBehavior(&pod) != clusterv1.MachineDrainRuleDrainBehaviorSkip
 }
 
 // ownerOf returns whose a Node is. worker is the Machine that names the Node, nil for none.
@@ -115,11 +135,12 @@ func (v *visit) ownerOf(n *corev1.Node, worker *clusterv1.Machine) node.Owner {
 	case nodeowner.Marked(n) != "":
 		return node.Own
 	// Cluster API names the Node in the Machine also if its write of the annotation has failed.
-	case name != "", n.Spec.ProviderID != "" && !hasOtherID:
+	case name != "", !hasOtherID:
 		return node.Unmarked
-	case hasOtherID && workers.NodeWaitOf(worker).AfterRestore:
+	// A Node that has come after the restart is that of the worker, whatever a cloud controller has written.
+	case workers.NodeWaitOf(worker).AfterRestore && v.memory.attempts[worker.UID] == nil:
 		return node.Removed
 	default:
-		return node.Other // Cluster API has yet to find the Node
+		return node.Other
 	}
 }

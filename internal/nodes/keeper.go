@@ -12,7 +12,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/events"
+	"k8s.io/client-go/util/retry"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -84,14 +86,27 @@ func (k *Keeper) Protect(ctx context.Context, s *scope.Scope) error {
 func (k *Keeper) protect(ctx context.Context, machines []clusterv1.Machine) error {
 	var errs []error
 	for i := range machines {
-		m := &machines[i]
-		f := factsOfMachine(m)
-		f.DataMayChange = true
-		if workers.Is(m) && node.Next(f) == node.Keep && ctx.Err() == nil {
-			errs = append(errs, k.store(ctx, m, workers.NodeWait{AfterRestore: true}))
+		if workers.Is(&machines[i]) && ctx.Err() == nil {
+			errs = append(errs, k.protectWorker(ctx, &machines[i]))
 		}
 	}
 	return errors.Join(append(errs, ctx.Err())...)
+}
+
+// protectWorker repeats a write that meets a conflict, because Cluster API writes to each Machine when the servers fail.
+func (k *Keeper) protectWorker(ctx context.Context, m *clusterv1.Machine) error {
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		f := factsOfMachine(m)
+		f.DataMayChange = true
+		if node.Next(f) != node.Keep {
+			return nil
+		}
+		err := k.store(ctx, m, workers.NodeWait{AfterRestore: true})
+		if current := (&clusterv1.Machine{}); apierrors.IsConflict(err) && k.Live.Get(ctx, client.ObjectKeyFromObject(m), current) == nil {
+			m = current
+		}
+		return err
+	})
 }
 
 // Continue carries out the next steps. The workload cluster gets no request while the Machines stay as they were.
@@ -138,7 +153,7 @@ func (k *Keeper) pass(ctx context.Context, s *scope.Scope, memory *memory) error
 	case !s.InitializedOnRecord():
 		memory.seeNewCluster()
 		return nil
-	case !memory.isDue(s, machines, k.Now()):
+	case !memory.isDue(machines, k.Now()):
 		return nil
 	}
 	cluster, err := k.Clusters.Connect(ctx, s.ClusterKey())

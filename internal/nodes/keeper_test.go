@@ -163,19 +163,23 @@ func TestOnlyTheIdleNodesOfRemovedWorkersGo(t *testing.T) {
 	s.g.Expect(s.passwords()).To(ConsistOf("runs", "by-hand", "other-cluster", "server"))
 }
 
-func TestThePasswordOfAWorkerThatNeverJoinedGoes(t *testing.T) {
-	s := newSite(t)
-	s.node("by-hand", "")
-	m := s.worker("failed", "")
-	s.passes(1)
-	s.password(workload.SystemNamespace, "a.example.com"+passwordSuffix)
-	s.password(workload.SystemNamespace, "rke2-serving")
-	s.password("default", "elsewhere"+passwordSuffix)
-	s.passes(1)
-	s.g.Expect(s.passwords()).To(ContainElement("a.example.com"))
-	s.g.Expect(s.Management.Delete(t.Context(), m)).To(Succeed())
-	s.passes(1)
-	s.g.Expect(s.passwords()).To(ConsistOf("by-hand", "rke2-serving", "elsewhere"))
+func TestAPasswordThatLocksAMachineOutGoes(t *testing.T) {
+	for _, role := range []string{"worker", clusterv1.MachineControlPlaneLabel} {
+		s := newSite(t)
+		s.node("by-hand", "")
+		s.passes(1)
+		m := builder.Worker(s.Cluster, "new")
+		m.Labels[role] = ""
+		s.Create(s.Management, m)
+		s.passes(3)
+		s.password(workload.SystemNamespace, "a.example.com"+passwordSuffix) // of the previous agent on the host
+		s.password(workload.SystemNamespace, "rke2-serving")
+		s.password("default", "elsewhere"+passwordSuffix)
+		s.passes(1)
+		s.g.Expect(s.passwords()).To(ContainElement("a.example.com"), "the node may be joining")
+		s.passes(3)
+		s.g.Expect(s.passwords()).To(ConsistOf("by-hand", "rke2-serving", "elsewhere"), role)
+	}
 }
 
 func TestAWorkerGetsRidOfAnInheritedNode(t *testing.T) {
@@ -235,4 +239,76 @@ func TestWhoDeletesANodeMeansIt(t *testing.T) {
 	s.passes(3)
 	s.g.Expect(s.current(m).Annotations).To(BeEmpty())
 	s.g.Expect(s.tasks("a")).To(BeEmpty())
+}
+
+func (s *site) application(host string) *corev1.Pod {
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "cart-on-" + host}, Spec: corev1.PodSpec{NodeName: host}}
+	s.Create(s.Workload, pod)
+	return pod
+}
+
+func TestTheNodeOfARemovedWorkerKeepsItsPods(t *testing.T) {
+	s := newSite(t)
+	s.node("draining", "gone-1", cordoned)
+	held := s.application("draining")
+	s.node("late", "gone-2", silent)
+	s.application("late")
+	s.passes(5)
+	s.g.Expect(s.marks()).To(HaveLen(2))
+	s.passes(60)
+	s.g.Expect(s.marks()).To(Equal(map[string]string{"draining": ""}))
+	s.g.Expect(s.Workload.Delete(t.Context(), held)).To(Succeed())
+	s.passes(11)
+	s.g.Expect(s.marks()).To(BeEmpty())
+}
+
+// Kubernetes deletes the pods of a missing Node after 40 seconds.
+func TestALateRestartIsFasterThanTheGarbageCollector(t *testing.T) {
+	s := newSite(t)
+	s.worker("new", "a")
+	s.node("a", "new", markedFor("gone"), cordoned)
+	held := s.application("a")
+	s.passes(30)
+	s.g.Expect(s.Workload.Delete(t.Context(), held)).To(Succeed())
+	s.passes(2)
+	s.now = s.now.Add(-time.Minute)
+	s.g.Expect(s.tasks("a")).To(HaveLen(1))
+	s.g.Expect(s.keeper.Recheck(s.Scope())).To(Equal(soon))
+}
+
+func TestANodeThatRegistersAgainGetsItsProviderID(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("added", "a")
+	s.worker("other", "b")
+	s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).To(Succeed())
+	s.passes(1)
+	s.node("a", "", func(n *corev1.Node) { n.Spec.ProviderID = "" })
+	s.node("b", "", func(n *corev1.Node) { n.Spec.ProviderID = "rke2://b" })
+	s.passes(3)
+	n := &corev1.Node{}
+	s.g.Expect(s.Workload.Get(t.Context(), client.ObjectKey{Name: "a"}, n)).To(Succeed())
+	s.g.Expect(n.Spec.ProviderID).To(Equal(m.Spec.ProviderID))
+	s.g.Expect(s.marks()).To(HaveKey("b"), "another deletion would change nothing")
+}
+
+func TestAUsedHostRegistersWithAnotherName(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("new", "a")
+	s.node("a", "new", markedFor("gone"), silent)
+	s.passes(3)
+	s.node("b", "new", func(n *corev1.Node) { n.Spec.ProviderID = m.Spec.ProviderID })
+	s.passes(4)
+	s.g.Expect(s.current(m).Status.NodeRef.Name).To(Equal("b"))
+	s.g.Expect(m.Annotations).To(BeEmpty())
+	s.g.Expect(s.tasks("a")).To(BeEmpty())
+}
+
+func TestAConflictDelaysNoRestore(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("w", "a")
+	stale := []clusterv1.Machine{*m.DeepCopy()}
+	m.Labels["changed"] = "true"
+	s.g.Expect(s.Management.Update(t.Context(), m)).To(Succeed())
+	s.g.Expect(s.keeper.protect(t.Context(), stale)).To(Succeed())
+	s.g.Expect(workers.AwaitsNode(s.current(m))).To(BeTrue())
 }

@@ -2,7 +2,6 @@ package nodes
 
 import (
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -10,34 +9,37 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
-	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/workers"
-	"github.com/drover-project/drover/internal/version"
 )
 
 const (
 	// keepMemory is how long the memory of a cluster that is gone stays.
 	keepMemory = 24 * time.Hour
-	// watchTime is how long after a change Drover waits for the Node of a removed worker to fall silent.
+	// watchTime is how long after a change Drover looks often at the Node of a removed worker, and then the time between two looks.
 	watchTime = 10 * time.Minute
+	// evictionTime is the time after which Kubernetes gives up the pods of a silent Node by default.
+	evictionTime = 6 * time.Minute
 )
 
 // memory only saves requests and measures time: a new manager looks at each cluster once. The reconciles of one cluster
 // follow each other, so only recheck needs the lock of memories.
 type memory struct {
 	usedAt time.Time
-	// seen is nil until the Machines were seen.
+	// seen has the workers, and is nil until the Machines were seen.
 	seen map[types.UID]seenMachine
 	// changedAt is when the Machines or the data have last changed. isOpen is true until a pass has left nothing to do.
 	changedAt time.Time
 	isOpen    bool
+	// dataSince is when the data could last change, or this manager has first seen the cluster.
+	dataSince time.Time
 	// dueAt is the earliest time for the next pass while isOpen.
 	dueAt    time.Time
 	failures int
-	// doubtsPasswords is true if a password without a Node may be that of a Machine that is gone.
-	doubtsPasswords bool
-	// mayHaveMissed is true until the passwords were looked at, because a Machine may have gone before this manager started.
-	mayHaveMissed bool
+	// isNew is true if this manager has seen the cluster before its first server, and so has missed no Machine.
+	isNew bool
+	// lacksNode is true while a Machine has yet to get a Node, and unused is when each password was first seen without one.
+	lacksNode bool
+	unused    map[password]time.Time
 	// waitsSince is when a worker was first seen waiting with the present data, and attempts are the restarts that have begun.
 	waitsSince map[types.UID]time.Time
 	attempts   map[types.UID]*attempt
@@ -46,7 +48,7 @@ type memory struct {
 // seenMachine is what may give the Keeper work when it changes.
 type seenMachine struct {
 	node, providerID, readiness string
-	isWorker, isFrozen, isKept  bool
+	isFrozen, isKept            bool
 }
 
 type memories struct {
@@ -62,7 +64,7 @@ func (all *memories) of(cluster types.UID, now time.Time) *memory {
 	}
 	if all.all[cluster] == nil {
 		maps.DeleteFunc(all.all, func(_ types.UID, m *memory) bool { return now.Sub(m.usedAt) > keepMemory })
-		all.all[cluster] = &memory{mayHaveMissed: true, waitsSince: map[types.UID]time.Time{}, attempts: map[types.UID]*attempt{}}
+		all.all[cluster] = &memory{dataSince: now, waitsSince: map[types.UID]time.Time{}, attempts: map[types.UID]*attempt{}}
 	}
 	all.all[cluster].usedAt = now
 	return all.all[cluster]
@@ -84,13 +86,13 @@ func (all *memories) recheck(cluster types.UID, now time.Time) time.Duration {
 	return max(m.dueAt.Sub(now), time.Second)
 }
 
-func (m *memory) seeNewCluster() { m.mayHaveMissed = false }
+func (m *memory) seeNewCluster() { m.isNew = true }
 
 // seeRestore notes that nothing that was seen of the workload cluster counts any more.
 func (m *memory) seeRestore(now time.Time) {
 	m.open(now)
 	m.dueAt = now.Add(soon)
-	m.doubtsPasswords = true
+	m.dataSince = now
 	clear(m.waitsSince)
 	clear(m.attempts)
 }
@@ -104,25 +106,28 @@ func (m *memory) open(now time.Time) {
 }
 
 // isDue notes the Machines, and reports whether the workload cluster has to be read now.
-func (m *memory) isDue(s *scope.Scope, machines []clusterv1.Machine, now time.Time) bool {
-	seen, lacksNode := make(map[types.UID]seenMachine, len(machines)), false
+func (m *memory) isDue(machines []clusterv1.Machine, now time.Time) bool {
+	seen := map[types.UID]seenMachine{}
+	m.lacksNode = false
 	for i := range machines {
-		seen[machines[i].UID] = see(&machines[i])
-		lacksNode = lacksNode || !machines[i].Status.NodeRef.IsDefined()
+		one := &machines[i]
+		m.lacksNode = m.lacksNode || !one.Status.NodeRef.IsDefined() || workers.IsKeptForNode(one)
+		if workers.Is(one) {
+			seen[one.UID] = see(one)
+		}
 	}
-	for uid, gone := range m.seen {
+	for uid := range m.seen {
 		if _, exists := seen[uid]; !exists {
-			m.doubtsPasswords = m.doubtsPasswords || gone.node == "" || gone.isKept || leavesPasswords(s)
 			delete(m.waitsSince, uid)
 			delete(m.attempts, uid)
 		}
 	}
-	m.doubtsPasswords = m.doubtsPasswords || (m.mayHaveMissed && lacksNode)
-	// A new server may get the host of a worker that has gone while no manager ran.
-	needsServer := m.mayHaveMissed && s.HasDeletingMachine()
-	m.doubtsPasswords = m.doubtsPasswords || needsServer
-	if !maps.Equal(workersIn(seen), workersIn(m.seen)) || (m.doubtsPasswords && !m.isOpen) {
+	switch isFirstLook := m.seen == nil && !m.isNew; {
+	case isFirstLook, !maps.Equal(seen, m.seen):
 		m.open(now)
+	case m.lacksNode && !m.isOpen: // a server, which in most cases needs nothing
+		m.open(now)
+		m.dueAt = now.Add(passwordTime)
 	}
 	m.seen = seen
 	return m.isOpen && !now.Before(m.dueAt)
@@ -131,22 +136,8 @@ func (m *memory) isDue(s *scope.Scope, machines []clusterv1.Machine, now time.Ti
 func see(m *clusterv1.Machine) seenMachine {
 	return seenMachine{
 		node: m.Status.NodeRef.Name, providerID: m.Spec.ProviderID, readiness: conditions.GetReason(m, clusterv1.MachineNodeReadyCondition),
-		isWorker: workers.Is(m), isFrozen: factsOfMachine(m).Frozen, isKept: workers.IsKeptForNode(m),
+		isFrozen: factsOfMachine(m).Frozen, isKept: workers.IsKeptForNode(m),
 	}
-}
-
-func workersIn(seen map[types.UID]seenMachine) map[types.UID]seenMachine {
-	out := maps.Clone(seen)
-	maps.DeleteFunc(out, func(_ types.UID, m seenMachine) bool { return !m.isWorker })
-	return out
-}
-
-// leavesPasswords reports whether a server runs a release that deletes a password only if RKE2 runs while the Node is deleted.
-func leavesPasswords(s *scope.Scope) bool {
-	return slices.ContainsFunc(s.Machines.UnsortedList(), func(m *clusterv1.Machine) bool {
-		v, err := version.Parse(m.Spec.Version)
-		return err != nil || !v.DeletesNodePasswords()
-	})
 }
 
 // passed notes a complete pass, and when the next one is needed.

@@ -1,13 +1,17 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/secretwrite"
@@ -18,25 +22,42 @@ import (
 // the node, and RKE2 rejects a new host with the same name (k3s-io/k3s: pkg/nodepassword).
 const passwordSuffix = ".node-password.rke2"
 
-// deleteStalePasswords deletes the passwords without a Node, if a Machine may have left one behind. A password names no
-// Machine, so that of a node that is just joining may go too. That node sends its password again at its next start.
+// passwordTime is how long a password may lack its Node. A kubelet registers within seconds after RKE2 has sent the password.
+const passwordTime = 90 * time.Second
+
+type password struct {
+	name string
+	uid  types.UID
+}
+
+// deleteStalePasswords deletes the passwords that stay without a Node, while a Machine waits for one. The previous agent of
+// a used host can send its password until the host is cleaned. A password names no Machine, so that of a slow node may go
+// too. That node sends its password again at its next start.
 func (v *visit) deleteStalePasswords(ctx context.Context, nodes map[string]*metav1.PartialObjectMetadata) error {
-	if !v.memory.doubtsPasswords {
+	if !v.memory.lacksNode {
+		v.memory.unused = nil
 		return nil
 	}
+	v.again(min(passwordTime/3+v.Now().Sub(v.memory.changedAt)/10, watchTime))
 	// Only metadata are read, not the passwords.
 	stale, err := listMetadata(ctx, v.cluster.Client(), "Secret", func(secret *metav1.PartialObjectMetadata) bool {
 		name, isPassword := strings.CutSuffix(secret.Name, passwordSuffix)
 		return isPassword && nodes[name] == nil
 	}, client.InNamespace(workload.SystemNamespace))
-	for i := 0; i < len(stale) && err == nil; i++ {
-		err = deletePassword(ctx, v.cluster.Client(), &stale[i])
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		v.memory.doubtsPasswords = false
-		v.memory.mayHaveMissed = false
+	var errs []error
+	unused := map[password]time.Time{}
+	for i := range stale {
+		key := password{stale[i].Name, stale[i].UID}
+		unused[key] = cmp.Or(v.memory.unused[key], v.Now())
+		if v.Now().Sub(unused[key]) >= passwordTime {
+			errs = append(errs, deletePassword(ctx, v.cluster.Client(), &stale[i]))
+		}
 	}
-	return err
+	v.memory.unused = unused
+	return errors.Join(errs...)
 }
 
 // passwordOf returns the password of a Node, nil for none.

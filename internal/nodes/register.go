@@ -43,6 +43,7 @@ func (v *visit) register(ctx context.Context, m *clusterv1.Machine) (problem, re
 		v.memory.attempts[m.UID] = a
 	}
 	if a.endedAt.IsZero() {
+		v.again(soon) // before Kubernetes deletes the pod
 		err = v.advance(ctx, m, a)
 	}
 	if refused, is := errors.AsType[nodetask.Refused](err); is {

@@ -16,6 +16,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/nodeowner"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
@@ -89,7 +90,11 @@ func (v *visit) keep(ctx context.Context, one subject) error {
 			return nil
 		}
 	}
-	switch step := node.Next(v.facts(m, current)); step {
+	facts, err := v.facts(ctx, one, current)
+	if err != nil {
+		return err
+	}
+	switch step := node.Next(facts); step {
 	case node.Nothing:
 		return nil
 	case node.Mark:
@@ -98,7 +103,11 @@ func (v *visit) keep(ctx context.Context, one subject) error {
 		}
 		return v.cluster.PatchNode(ctx, current, func(n *corev1.Node) {
 			metav1.SetMetaDataAnnotation(&n.ObjectMeta, controlplanev1.FirstMachineAnnotation, m.Name)
+			// Some infrastructure providers set the ID only for the first Node, and Cluster API finds a Node by nothing else.
+			n.Spec.ProviderID = cmp.Or(n.Spec.ProviderID, m.Spec.ProviderID)
 		})
+	case node.Rename:
+		return v.rename(ctx, m, one.other)
 	case node.Release:
 		return v.release(ctx, m)
 	case node.Delete:
@@ -115,6 +124,7 @@ func (v *visit) keep(ctx context.Context, one subject) error {
 func (v *visit) wait(ctx context.Context, m *clusterv1.Machine, current *corev1.Node, step node.Step) error {
 	switch {
 	case m == nil:
+		v.again(watchTime)
 		if v.Now().Sub(v.memory.changedAt) < watchTime {
 			v.again(retryTime)
 		}
@@ -155,6 +165,19 @@ func (v *visit) release(ctx context.Context, m *clusterv1.Machine) error {
 	return v.patch(ctx, m, workers.EndNodeWait)
 }
 
+func (v *visit) rename(ctx context.Context, m *clusterv1.Machine, name string) error {
+	if err := v.endAttempt(ctx, m); err != nil {
+		return err
+	}
+	v.again(time.Second)
+	updated := m.DeepCopy()
+	updated.Status.NodeRef.Name = name
+	if err := v.Client.Status().Patch(ctx, updated, optimistic.From(m)); err != nil {
+		return fmt.Errorf("failed to patch the status of Machine %s: %w", m.Name, err)
+	}
+	return nil
+}
+
 // deleteNode fails if the Node has changed since the read, as it does when a kubelet takes the Node. m may be nil.
 func (v *visit) deleteNode(ctx context.Context, m *clusterv1.Machine, n *corev1.Node) error {
 	if m != nil {
@@ -162,7 +185,7 @@ func (v *visit) deleteNode(ctx context.Context, m *clusterv1.Machine, n *corev1.
 			return err
 		}
 	}
-	password, err := v.passwordOf(ctx, n.Name)
+	secret, err := v.passwordOf(ctx, n.Name)
 	if err == nil {
 		err = v.cluster.DeleteNode(ctx, n.Name, client.Preconditions{UID: &n.UID, ResourceVersion: &n.ResourceVersion})
 	}
@@ -171,10 +194,8 @@ func (v *visit) deleteNode(ctx context.Context, m *clusterv1.Machine, n *corev1.
 	}
 	v.Recorder.Eventf(v.s.ControlPlane, nil, corev1.EventTypeNormal, NodeDeletedEvent, "DeleteNode "+n.Name,
 		"Deleted Node %s, whose Machine no longer exists", n.Name)
-	if password == nil {
+	if secret == nil {
 		return nil
 	}
-	err = deletePassword(ctx, v.cluster.Client(), password)
-	v.memory.doubtsPasswords = v.memory.doubtsPasswords || err != nil
-	return err
+	return deletePassword(ctx, v.cluster.Client(), secret)
 }

@@ -66,7 +66,7 @@ func (v *view) groupWait(g *model.WorkerGroup) model.Wait {
 	case model.CauseHold:
 		w.Blockers[0].Unblock = "end the pause"
 		return forOperator(w, w.Cause, model.RemedyResume)
-	case model.CausePrerequisite, model.CauseFailed:
+	case model.CauseFailed:
 		w.Blockers[0].Unblock = "do what the message says, or set the version of the group back"
 		return forOperator(w, w.Cause, model.RemedyRepairWorker)
 	default:

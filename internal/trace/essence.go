@@ -42,7 +42,7 @@ func essenceOf(r DecisionRecord) essence {
 // inUTC returns a copy of the record with all times in UTC.
 func inUTC(r DecisionRecord) DecisionRecord {
 	return copied(r, func(_ string, v reflect.Value) {
-		if at, ok := v.Interface().(time.Time); ok {
+		if at, ok := reflect.TypeAssert[time.Time](v); ok {
 			v.Set(reflect.ValueOf(at.UTC().Round(0)))
 		}
 	})

@@ -6,12 +6,6 @@ func (v Version) HasS3ConfigSecret() bool {
 	return v.HasNewerMinor(Version{Major: 1, Minor: 30})
 }
 
-// DeletesNodePasswords reports whether the release also deletes the passwords of Nodes that never existed, or that were
-// deleted while RKE2 did not run (k3s-io/k3s#13072, in the releases of November 2025).
-func (v Version) DeletesNodePasswords() bool {
-	return v.hasBackport(34, map[int]int{31: 14, 32: 10, 33: 6, 34: 2})
-}
-
 // RotatesToken reports whether the release can rotate the token of servers (rancher/rke2#4869, in the releases of October 2023).
 func (v Version) RotatesToken() bool {
 	return v.hasBackport(28, map[int]int{27: 7, 28: 3})

@@ -218,18 +218,6 @@ func must(t *testing.T, s string) Version {
 	return v
 }
 
-func TestDeletesNodePasswords(t *testing.T) {
-	for text, want := range map[string]bool{
-		"v1.30.14+rke2r1": false, "v1.31.13+rke2r1": false, "v1.31.14+rke2r1": true, "v1.32.9+rke2r1": false, "v1.33.6+rke2r1": true,
-		"v1.34.1+rke2r1": false, "v1.34.2+rke2r1": true, "v1.35.0+rke2r1": true, "v2.0.0+rke2r1": true,
-	} {
-		v, err := Parse(text)
-		if got := v.DeletesNodePasswords(); err != nil || got != want {
-			t.Errorf("%s: %t, %v", text, got, err)
-		}
-	}
-}
-
 func TestServesStoredKeys(t *testing.T) {
 	for text, want := range map[string]bool{
 		"v1.29.15+rke2r1": false, "v1.30.11+rke2r1": false, "v1.30.12+rke2r1": true, "v1.31.7+rke2r1": false, "v1.31.8+rke2r1": true,
@@ -237,6 +225,18 @@ func TestServesStoredKeys(t *testing.T) {
 	} {
 		if got := must(t, text).ServesStoredKeys(); got != want {
 			t.Errorf("%s: %t", text, got)
+		}
+	}
+}
+
+func TestAFeatureCountsFromItsBackport(t *testing.T) {
+	for text, want := range map[string]bool{
+		"v1.26.15+rke2r1": false, "v1.27.6+rke2r1": false, "v1.27.7+rke2r1": true, "v1.28.2+rke2r1": false, "v1.28.3+rke2r1": true,
+		"v1.29.0+rke2r1": true, "v2.0.0+rke2r1": true,
+	} {
+		v, err := Parse(text)
+		if got := v.RotatesToken(); err != nil || got != want {
+			t.Errorf("%s: %t, %v", text, got, err)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func (a *Actor) upgradeWorkers(ctx context.Context, s *scope.Scope, act model.Up
 	var next *workers.Group
 	for _, g := range groups {
 		course, _ := g.CourseTo(target, &s.Cluster.Spec.Topology)
-		isUnderWay := course == workers.HasVersion && (g.Outdated(machines) > 0 || g.IsUnproven(machines))
+		isUnderWay := course == workers.HasVersion && g.IsUnderWay(machines)
 		if isUnderWay || course == workers.SetBack {
 			return refuse("%s has changed since the decision", g.Title())
 		}

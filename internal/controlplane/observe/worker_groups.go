@@ -150,6 +150,10 @@ func otherRelease(observed *model.Observation) string {
 func addProgress(g *workers.Group, machines []clusterv1.Machine, awaitsWindow bool, out *model.WorkerGroup) {
 	outdated := g.Outdated(machines)
 	switch {
+	case g.AwaitsDeletions(machines):
+		out.Stage = model.GroupLags
+		out.Wait.Message = fmt.Sprintf("%s has the strategy OnDelete (workers left: %d): delete its Machines, one after the other", g.Title(), outdated)
+		return
 	case outdated > 0:
 		out.Stage = model.GroupUpgrading
 		out.Left = outdated
@@ -174,8 +178,6 @@ func addProgress(g *workers.Group, machines []clusterv1.Machine, awaitsWindow bo
 		out.Wait = slices.MinFunc(waits, func(a, b model.WorkerWait) int {
 			return cmp.Compare(slices.Index(urgency, a.Cause), slices.Index(urgency, b.Cause))
 		})
-	case g.OnDelete && outdated > 0:
-		out.Wait = model.WorkerWait{Cause: model.CausePrerequisite, Message: "the strategy is OnDelete: delete its Machines, one after the other"}
 	}
 }
 

@@ -42,10 +42,10 @@ func (g *Group) CourseTo(target version.Version, topology *clusterv1.Topology) (
 	has, consent := g.Template.Version, g.GetAnnotations()[controlplanev1.FollowServersAnnotation]
 	current, _ := version.OfKubernetes(has)
 	switch {
-	case has == target.String():
-		return HasVersion, ""
 	case consent == controlplanev1.FollowNever:
 		return LeftOut, "has the annotation follow-servers=Never"
+	case has == target.String():
+		return HasVersion, ""
 	case has == "" && !g.FollowsAlways():
 		return LeftOut, "has no version"
 	case current.Compare(target) > 0:

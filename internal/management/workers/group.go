@@ -55,11 +55,16 @@ func OfDeployment(d *clusterv1.MachineDeployment) *Group {
 	}
 }
 
-// OfPool returns the Group of a MachinePool.
+// OfPool returns the Group of a MachinePool. If the pool has no Machines, Cluster API 1.14 counts each instance as
+// available, and only its deprecated status counts the Nodes.
 func OfPool(p *clusterv1.MachinePool) *Group {
+	available := p.Status.AvailableReplicas
+	if old := p.Status.Deprecated; old != nil && old.V1Beta1 != nil && available != nil {
+		available = new(min(*available, old.V1Beta1.ReadyReplicas)) //nolint:staticcheck // see above
+	}
 	return &Group{
 		Object: p, Kind: PoolKind, Cluster: p.Spec.ClusterName, Template: &p.Spec.Template.Spec,
-		Desired: ptr.Deref(p.Spec.Replicas, 1), Available: p.Status.AvailableReplicas,
+		Desired: ptr.Deref(p.Spec.Replicas, 1), Available: available,
 		Availability: ptr.Deref(conditions.Get(p, clusterv1.AvailableCondition), metav1.Condition{}),
 	}
 }
@@ -164,14 +169,24 @@ func (g *Group) Outdated(machines []clusterv1.Machine) int {
 // IsUnproven reports whether an unavailable group has yet to show that its new workers work. A worker that has joined and
 // is down now proves nothing against a release on which other workers run.
 func (g *Group) IsUnproven(machines []clusterv1.Machine) bool {
-	joined := 0
 	if pool, isPool := g.Object.(*clusterv1.MachinePool); isPool {
-		joined = len(pool.Status.NodeRefs)
+		return g.IsUnavailable() || (g.Available != nil && len(pool.Status.NodeRefs) < int(g.Desired))
 	}
+	joined := 0
 	for i := range machines {
-		if m := &machines[i]; g.Kind == DeploymentKind && g.Has(m) && m.Status.NodeRef.IsDefined() {
+		if m := &machines[i]; g.Has(m) && m.Status.NodeRef.IsDefined() {
 			joined++
 		}
 	}
 	return g.IsUnavailable() && (ptr.Deref(g.Available, 0) == 0 || joined < int(g.Desired))
+}
+
+// AwaitsDeletions reports whether workers keep another version until a user deletes their Machines, which may be never.
+func (g *Group) AwaitsDeletions(machines []clusterv1.Machine) bool {
+	return g.OnDelete && g.Outdated(machines) > 0
+}
+
+// IsUnderWay reports whether Cluster API has yet to bring the version of the group to working workers.
+func (g *Group) IsUnderWay(machines []clusterv1.Machine) bool {
+	return !g.AwaitsDeletions(machines) && (g.Outdated(machines) > 0 || g.IsUnproven(machines))
 }

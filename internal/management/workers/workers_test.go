@@ -52,6 +52,7 @@ func TestCourseOfAGroup(t *testing.T) {
 		"a consent for the version":         {runs: older, marks: marks{follows: target}, want: ByDrover},
 		"a standing consent":                {runs: older, marks: marks{follows: always, followed: older}, want: ByDrover},
 		"never":                             {runs: older, marks: marks{follows: controlplanev1.FollowNever}, want: LeftOut},
+		"never, with the version":           {runs: target, marks: marks{follows: controlplanev1.FollowNever}, want: LeftOut},
 		"no version":                        {want: LeftOut},
 		"a later version":                   {runs: "v1.36.4+rke2r1", marks: marks{follows: always}, want: LeftOut},
 		"Git has the object":                {runs: older, marks: marks{follows: target}, change: flux, want: OwnedByTool},
@@ -123,4 +124,25 @@ func TestARestartAndAWaitShareTheProtectionFromHealthChecks(t *testing.T) {
 	SetNodeWait(m, NodeWait{})
 	EndNodeWait(m)
 	g.Expect(m.Annotations).To(Equal(marks{skips: "of a user"}))
+}
+
+func TestInstancesOfAPoolAreNoWorkers(t *testing.T) {
+	g, pool := NewWithT(t), &clusterv1.MachinePool{}
+	pool.Spec.Replicas, pool.Status.AvailableReplicas = new(int32(2)), new(int32(2))
+	joined := func(n int32) *Group {
+		pool.Status.NodeRefs = make([]corev1.ObjectReference, n)
+		pool.Status.Deprecated = &clusterv1.MachinePoolDeprecatedStatus{V1Beta1: &clusterv1.MachinePoolV1Beta1DeprecatedStatus{ReadyReplicas: n}}
+		return OfPool(pool)
+	}
+	g.Expect(joined(0).IsUnavailable()).To(BeTrue())
+	g.Expect(joined(1).IsUnderWay(nil)).To(BeTrue())
+	g.Expect(joined(2).IsUnderWay(nil)).To(BeFalse())
+}
+
+func TestNoRolloutWaitsForAUserToDeleteMachines(t *testing.T) {
+	g, d := NewWithT(t), deployment(target, nil)
+	outdated := []clusterv1.Machine{{ObjectMeta: metav1.ObjectMeta{Labels: marks{clusterv1.MachineDeploymentNameLabel: "group"}}}}
+	g.Expect(OfDeployment(d).IsUnderWay(outdated)).To(BeTrue())
+	d.Spec.Rollout.Strategy.Type = clusterv1.OnDeleteMachineDeploymentStrategyType
+	g.Expect(OfDeployment(d).IsUnderWay(outdated)).To(BeFalse())
 }

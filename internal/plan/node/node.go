@@ -39,11 +39,15 @@ type Facts struct {
 	MayRestart bool
 	// HadTime is true if a worker would have reported since the data could last change.
 	HadTime bool
+	// HasOtherNode is true if Cluster API has found a Node of another name for the Machine.
+	HasOtherNode bool
 
 	Owner Owner
 	// Ready is true if the Node is Ready, and Silent if its kubelet does not report.
 	Ready, Silent      bool
 	Cordoned, Deleting bool
+	// HasPods is true if the Node of a removed Machine has pods that a drain would move.
+	HasPods bool
 }
 
 // Step is what Drover does next.
@@ -61,6 +65,8 @@ const (
 	Mark Step = "Mark"
 	// Delete deletes the Node, and then its password.
 	Delete Step = "Delete"
+	// Rename writes the name of the other Node into the Machine.
+	Rename Step = "Rename"
 	// Restart restarts RKE2 on the host, because a kubelet registers only at its start.
 	Restart Step = "Restart"
 	// AskForRestart and AskForDrain are waits for an operator.
@@ -123,6 +129,11 @@ var rules = Rules{
 		when: (*Facts).isRemoved,
 	},
 	{
+		Name: "follow_renamed_node", Step: Rename,
+		Why:  "Cluster API never corrects the name of a Node that it has found by the provider ID of a used host.",
+		when: func(f *Facts) bool { return f.lacksNode() && f.HasOtherNode },
+	},
+	{
 		Name: "respect_protected_worker", Step: AskForRestart,
 		Why:  "You have protected the worker from restarts, or Drover can't run a task on its host.",
 		when: func(f *Facts) bool { return f.lacksNode() && !f.MayRestart },
@@ -155,8 +166,15 @@ func (f *Facts) isOfPreviousMachine() bool { return f.Owner == Removed || f.Owne
 
 func (f *Facts) isRemoved() bool { return f.Owner == Removed && !f.Deleting }
 
-// mayRunPods is false for a Node that Cluster API has drained, or that an operator has given up with a cordon.
-func (f *Facts) mayRunPods() bool { return !f.Silent && !f.Cordoned }
+// mayRunPods is false for a drained Node. A silent Node may only have yet to find the restored servers, unless a Machine
+// has its host, or an operator has given it up with a cordon.
+func (f *Facts) mayRunPods() bool {
+	if !f.Silent {
+		return !f.Cordoned || f.HasPods
+	}
+	isGivenUp := f.HasMachine || f.Cordoned || f.HadTime
+	return f.HasPods && !isGivenUp
+}
 
 // lacksNode is true only after a restore, or after Drover has deleted a Node. Who else deletes a Node means it.
 func (f *Facts) lacksNode() bool { return f.Kept && f.Joined && f.Owner == NoNode }

@@ -116,7 +116,9 @@ func (u *Upgrade) ofSettled(p progress) progress {
 		case course == workers.ByTopology:
 			p.message = p.topologyMessage()
 			return p
-		case course == workers.HasVersion && (g.Outdated(p.machines) > 0 || g.IsUnproven(p.machines)):
+		case course == workers.HasVersion && g.AwaitsDeletions(p.machines):
+			return p.needing(needsOperator, "Needs you: Cluster API replaces no worker.", g.Title()+" has the strategy OnDelete: delete its Machines, one after the other")
+		case course == workers.HasVersion && g.IsUnderWay(p.machines):
 			p.message = g.Title() + " has got the version"
 			return p
 		}

@@ -38,7 +38,7 @@ type Namespaces func(ctx context.Context, name string) (map[string]string, error
 // Of returns how a pod is drained: by its kind, its label, or the first rule that selects the pod. With an error, the
 // result is the default.
 func (r Rules) Of(ctx context.Context, pod *corev1.Pod, namespaces Namespaces) (clusterv1.MachineDrainRuleDrainConfig, error) {
-	how := clusterv1.MachineDrainRuleDrainConfig{Behavior: ownBehavior(pod)}
+	how := clusterv1.MachineDrainRuleDrainConfig{Behavior: OwnBehavior(pod)}
 	if how.Behavior != clusterv1.MachineDrainRuleDrainBehaviorDrain {
 		return how, nil
 	}
@@ -65,7 +65,8 @@ func (r Rules) Of(ctx context.Context, pod *corev1.Pod, namespaces Namespaces) (
 	return how, nil
 }
 
-func ownBehavior(pod *corev1.Pod) clusterv1.MachineDrainRuleDrainBehavior {
+// OwnBehavior returns how a pod is drained without any rule.
+func OwnBehavior(pod *corev1.Pod) clusterv1.MachineDrainRuleDrainBehavior {
 	_, static := pod.Annotations[corev1.MirrorPodAnnotationKey]
 	owner, label := metav1.GetControllerOf(pod), pod.Labels[clusterv1.PodDrainLabel]
 	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed

@@ -25,6 +25,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 		"keep_node_for_new_server":      NodeInUseStays,
 		"keep_node_with_pods":           NodeInUseStays,
 		"delete_node_of_removed_worker": WorkerGetsItsNode,
+		"follow_renamed_node":           WorkerGetsItsNode,
 		"respect_protected_worker":      UserIsRespected,
 		"register_worker_again":         WorkerGetsItsNode,
 		"mark_node":                     WorkerGetsItsNode,

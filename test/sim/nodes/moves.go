@@ -49,7 +49,11 @@ func (w *world) moves(next node.Step) []move {
 		move{"the previous Machine goes without its Node", false, n.owner == node.Leaving, func(w *world) { w.node.owner = node.Removed }},
 		move{"the finalizers of the Node end", false, n.deleting, func(w *world) { w.loseNode() }},
 		move{"the time for a report passes", false, m.kept && m.hasFailed && isCalm, func(w *world) { w.worker.hadTime = true }},
-		move{"an operator drains the Node", false, next == node.AskForDrain, func(w *world) { w.node.cordoned, w.node.hasPods = true, false }},
+		move{"an operator begins a drain", false, next == node.AskForDrain && !n.silent, func(w *world) { w.node.cordoned = true }},
+		move{"the drain ends", false, n.cordoned, func(w *world) { w.node.hasPods = false }},
+		move{"the previous host is late for the restored servers", true, m.state == noMachine && n.hasPods && !n.cordoned, func(w *world) { w.node.silent = true }},
+		move{"the previous host reports again", false, m.state == noMachine && n.hasPods, func(w *world) { w.node.silent = false }},
+		move{"the kubelet has another name", true, next == node.Restart && !m.afterRestore && !m.starts, func(w *world) { w.worker.hasOtherNode = true }},
 		move{"an operator restarts RKE2", false, next == node.AskForRestart, func(w *world) { w.worker.starts = true }},
 		move{"an operator deletes the failed worker", false, m.hasFailed && (next == node.Restart || next == node.AskForRestart), func(w *world) { w.worker = worker{} }},
 		move{"the host fails", true, m.state == joined, func(w *world) { w.worker.hasFailed, w.node.hasPods = true, false }},
@@ -64,7 +68,7 @@ func (w *world) restoreMoves(next node.Step) []move {
 	replace := func(data nodeObject) func(*world) {
 		return func(w *world) {
 			w.restore, w.node, w.worker.hadTime = dataReplaced, data, false
-			w.worker.starts = w.worker.state == joining
+			w.worker.starts, w.worker.hasOtherNode = w.worker.state == joining, false
 		}
 	}
 	mayStart := w.restore == noRestore && !w.worker.paused && !w.serverJoins && w.node.owner != node.Other
@@ -82,7 +86,7 @@ func (w *world) restoreMoves(next node.Step) []move {
 // register takes a Node that exists as it is.
 func (w *world) register() {
 	w.worker.starts = false
-	if w.node.owner == node.NoNode {
+	if w.node.owner == node.NoNode && !w.worker.hasOtherNode {
 		w.node = nodeObject{owner: node.Unmarked}
 	}
 }
@@ -114,6 +118,8 @@ func (w *world) carryOut(step node.Step) Invariant {
 		m.kept, m.afterRestore, m.hadTime = false, false, false
 	case node.Mark:
 		w.node.owner = node.Own
+	case node.Rename:
+		m.hasOtherNode, w.node = false, nodeObject{owner: node.Unmarked}
 	case node.Restart:
 		if m.protected {
 			return UserIsRespected

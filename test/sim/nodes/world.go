@@ -30,6 +30,8 @@ type worker struct {
 	kept, afterRestore, hadTime bool
 	// starts is true while the kubelet has yet to register. hasFailed is true if the host is off.
 	starts, hasFailed bool
+	// hasOtherNode is true if the kubelet has registered with another name than the Machine has noted.
+	hasOtherNode bool
 }
 
 type nodeObject struct {
@@ -59,9 +61,11 @@ func (w *world) facts() node.Facts {
 	if m.state != noMachine {
 		f.HasMachine, f.Frozen, f.Joined = true, m.paused, m.state == joined
 		f.Kept, f.AfterRestore, f.HadTime, f.MayRestart = m.kept, m.afterRestore, m.hadTime, !m.protected
+		f.HasOtherNode = m.hasOtherNode
 	}
 	if n.owner != node.NoNode && m.state != joining {
 		f.Owner, f.Ready, f.Silent, f.Cordoned, f.Deleting = n.owner, !n.silent, n.silent, n.cordoned, n.deleting
+		f.HasPods = n.hasPods
 	}
 	return f
 }
