@@ -190,7 +190,7 @@ func (w *upgraded) serversThenWorkers(t *testing.T) {
 	w.report(controlplanev1.Verdict{State: controlplanev1.VerdictProgressing, Message: "a step"})
 	first.shows(t, "a step")
 	first.interrupt()
-	first.endsWith(t, exitInProgress, "goes on without the command", "Run the same command again")
+	first.endsWith(t, exitInProgress, "Neither the servers nor the workers need the command", "Run the same command again")
 	w.start(t, "", rollout.Upgrade{Timeout: 200 * time.Millisecond}).endsWith(t, exitInProgress, "is already set")
 	g.Expect(w.versions()).To(Equal([]string{newVersion, oldVersion}))
 	g.Expect(w.deployment.Annotations).To(HaveKeyWithValue(controlplanev1.FollowServersAnnotation, newVersion))

@@ -58,7 +58,7 @@ func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) ([]re
 	transfers := &transfer.Queue{Dir: o.ScratchDir, Limit: o.ScratchLimit}
 	verifier := &restore.Reconciler{
 		Lifecycle: operation.Lifecycle{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), WatchFilter: o.WatchFilter, Transfers: transfers},
-		Verifier:  &restore.Verifier{Live: mgr.GetAPIReader(), Storage: buckets, Members: members},
+		Verifier:  &restore.Verifier{Live: mgr.GetAPIReader(), Storage: buckets, Members: members, Clusters: members.Clusters},
 		Observe: func(ctx context.Context, s *scope.Scope) (model.Observation, error) {
 			return observe.New(observing).Observe(ctx, s)
 		},

@@ -19,6 +19,8 @@ type Workers struct {
 	Groups []WorkerGroup `json:"groups,omitzero"`
 	// WithoutNode are the first workers that wait for a Node of their own, by name.
 	WithoutNode []WorkerWithoutNode `json:"withoutNode,omitzero"`
+	// Leftover describes the Node of a removed worker that Drover can't delete, and that locks the next Machine out of its host.
+	Leftover string `json:"leftover,omitzero"`
 	// Unread is why the groups could not be read, empty if they were.
 	Unread string `json:"unread,omitzero"`
 	// Recheck is the time until Drover has to look at the Nodes of workers again, zero for no need.
@@ -57,8 +59,9 @@ type WorkerGroup struct {
 	// its own clock, and only tells one period from the next.
 	Unavailable   string    `json:"unavailable,omitzero"`
 	UnavailableAt time.Time `json:"unavailableAt,omitzero"`
-	// Missing is the number of desired workers that are not available.
-	Missing int `json:"missing,omitzero"`
+	// Missing is the number of desired workers that are not available, and Machine one of them, empty if none exists.
+	Missing int    `json:"missing,omitzero"`
+	Machine string `json:"machine,omitzero"`
 }
 
 // Title returns the kind and the name.

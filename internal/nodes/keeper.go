@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -80,28 +81,48 @@ func (k *Keeper) Protect(ctx context.Context, s *scope.Scope) error {
 	if err != nil {
 		return err
 	}
-	return k.protect(ctx, machines)
+	if !slices.ContainsFunc(machines, func(m clusterv1.Machine) bool { return workers.Is(&m) }) {
+		return nil
+	}
+	return k.protect(ctx, machines, Protected(ctx, k.Clusters, s.ClusterKey()))
 }
 
-func (k *Keeper) protect(ctx context.Context, machines []clusterv1.Machine) error {
+// Protected returns the names of the Nodes that protect their worker from restarts. The restored data may lack these
+// Nodes. A cluster that can't be read has lost such annotations with its data.
+func Protected(ctx context.Context, clusters *workload.Clusters, key client.ObjectKey) []string {
+	cluster, err := clusters.Connect(ctx, key)
+	if err != nil {
+		return nil
+	}
+	nodes, _ := cluster.Workers(ctx)
+	var names []string
+	for i := range nodes {
+		if (workers.Worker{Node: &nodes[i]}).Protected() != "" {
+			names = append(names, nodes[i].Name)
+		}
+	}
+	return names
+}
+
+func (k *Keeper) protect(ctx context.Context, machines []clusterv1.Machine, protectedNodes []string) error {
 	var errs []error
 	for i := range machines {
 		if workers.Is(&machines[i]) && ctx.Err() == nil {
-			errs = append(errs, k.protectWorker(ctx, &machines[i]))
+			errs = append(errs, k.protectWorker(ctx, &machines[i], protectedNodes))
 		}
 	}
 	return errors.Join(append(errs, ctx.Err())...)
 }
 
 // protectWorker repeats a write that meets a conflict, because Cluster API writes to each Machine when the servers fail.
-func (k *Keeper) protectWorker(ctx context.Context, m *clusterv1.Machine) error {
+func (k *Keeper) protectWorker(ctx context.Context, m *clusterv1.Machine, protectedNodes []string) error {
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		f := factsOfMachine(m)
 		f.DataMayChange = true
 		if node.Next(f) != node.Keep {
 			return nil
 		}
-		err := k.store(ctx, m, workers.NodeWait{AfterRestore: true})
+		err := k.store(ctx, m, workers.NodeWait{AfterRestore: true, Protected: slices.Contains(protectedNodes, m.Status.NodeRef.Name)})
 		if current := (&clusterv1.Machine{}); apierrors.IsConflict(err) && k.Live.Get(ctx, client.ObjectKeyFromObject(m), current) == nil {
 			m = current
 		}
@@ -141,6 +162,14 @@ func (k *Keeper) Recheck(s *scope.Scope) time.Duration {
 	return k.memories.recheck(s.Cluster.UID, k.Now())
 }
 
+// Leftover describes a Node of a removed worker that may lock a Machine out, empty for none.
+func (k *Keeper) Leftover(s *scope.Scope) string {
+	if m := k.memories.find(s.Cluster.UID); m != nil && m.lacksNode {
+		return m.leftover
+	}
+	return ""
+}
+
 func (k *Keeper) pass(ctx context.Context, s *scope.Scope, memory *memory) error {
 	machines, err := s.CachedMachines(ctx, k.Client)
 	if err != nil {
@@ -149,7 +178,7 @@ func (k *Keeper) pass(ctx context.Context, s *scope.Scope, memory *memory) error
 	switch {
 	case dataMayChange(s):
 		memory.seeRestore(k.Now())
-		return k.protect(ctx, machines)
+		return k.protect(ctx, machines, nil)
 	case !s.InitializedOnRecord():
 		memory.seeNewCluster()
 		return nil
@@ -164,6 +193,7 @@ func (k *Keeper) pass(ctx context.Context, s *scope.Scope, memory *memory) error
 	if err := v.run(ctx); err != nil {
 		return err
 	}
+	memory.leftover = v.leftover
 	memory.passed(k.Now(), v.recheck)
 	return nil
 }

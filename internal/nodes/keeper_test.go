@@ -309,6 +309,26 @@ func TestAConflictDelaysNoRestore(t *testing.T) {
 	stale := []clusterv1.Machine{*m.DeepCopy()}
 	m.Labels["changed"] = "true"
 	s.g.Expect(s.Management.Update(t.Context(), m)).To(Succeed())
-	s.g.Expect(s.keeper.protect(t.Context(), stale)).To(Succeed())
+	s.g.Expect(s.keeper.protect(t.Context(), stale, nil)).To(Succeed())
 	s.g.Expect(workers.AwaitsNode(s.current(m))).To(BeTrue())
+}
+
+func TestTheProtectionOnANodeOutlastsTheRestore(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("added", "a")
+	s.node("a", "added", func(n *corev1.Node) { n.Annotations[controlplanev1.SkipRotationAnnotation] = "" })
+	s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).To(Succeed())
+	s.g.Expect(s.Workload.Delete(t.Context(), builder.Node("a"))).To(Succeed())
+	s.passes(3)
+	s.g.Expect(s.tasks("a")).To(BeEmpty())
+	s.g.Expect(workers.NodeWaitOf(s.current(m)).Problem).To(ContainSubstring("does not restart the worker"))
+}
+
+func TestANodeWithAFinalizerIsNamed(t *testing.T) {
+	s := newSite(t)
+	s.node("a", "gone", func(n *corev1.Node) { n.Finalizers = []string{"example.com/storage"} })
+	s.g.Expect(s.Workload.Delete(t.Context(), builder.Node("a"))).To(Succeed())
+	s.worker("new", "")
+	s.passes(1)
+	s.g.Expect(s.keeper.Leftover(s.Scope())).To(And(HavePrefix("Node a "), HaveSuffix("finalizers")))
 }

@@ -22,7 +22,7 @@ const (
 )
 
 // memory only saves requests and measures time: a new manager looks at each cluster once. The reconciles of one cluster
-// follow each other, so only recheck needs the lock of memories.
+// follow each other, so only the map of memories needs a lock.
 type memory struct {
 	usedAt time.Time
 	// seen has the workers, and is nil until the Machines were seen.
@@ -40,6 +40,8 @@ type memory struct {
 	// lacksNode is true while a Machine has yet to get a Node, and unused is when each password was first seen without one.
 	lacksNode bool
 	unused    map[password]time.Time
+	// leftover is the result of Leftover.
+	leftover string
 	// waitsSince is when a worker was first seen waiting with the present data, and attempts are the restarts that have begun.
 	waitsSince map[types.UID]time.Time
 	attempts   map[types.UID]*attempt
@@ -76,10 +78,15 @@ func (all *memories) forget(cluster types.UID) {
 	delete(all.all, cluster)
 }
 
-func (all *memories) recheck(cluster types.UID, now time.Time) time.Duration {
+// find returns nil for a cluster without a memory.
+func (all *memories) find(cluster types.UID) *memory {
 	all.mu.Lock()
-	m := all.all[cluster]
-	all.mu.Unlock()
+	defer all.mu.Unlock()
+	return all.all[cluster]
+}
+
+func (all *memories) recheck(cluster types.UID, now time.Time) time.Duration {
+	m := all.find(cluster)
 	if m == nil || !m.isOpen {
 		return 0
 	}

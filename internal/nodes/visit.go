@@ -34,6 +34,8 @@ type visit struct {
 	machines []clusterv1.Machine
 	// recheck is the time until the next pass, zero for none.
 	recheck time.Duration
+	// leftover is the next result of Leftover.
+	leftover string
 }
 
 func (v *visit) again(after time.Duration) { v.recheck = min(cmp.Or(v.recheck, after), after) }
@@ -96,6 +98,9 @@ func (v *visit) keep(ctx context.Context, one subject) error {
 	}
 	switch step := node.Next(facts); step {
 	case node.Nothing:
+		if m == nil && facts.Owner == node.Removed && facts.Deleting {
+			v.leftover = "Node " + one.name + " of a removed Machine keeps its name from the next one: check its finalizers"
+		}
 		return nil
 	case node.Mark:
 		if workers.IsKeptForNode(m) {
@@ -124,6 +129,9 @@ func (v *visit) keep(ctx context.Context, one subject) error {
 func (v *visit) wait(ctx context.Context, m *clusterv1.Machine, current *corev1.Node, step node.Step) error {
 	switch {
 	case m == nil:
+		if step == node.AskForDrain {
+			v.leftover = "Node " + current.Name + " of a removed Machine keeps its name from the next one: drain the Node"
+		}
 		v.again(watchTime)
 		if v.Now().Sub(v.memory.changedAt) < watchTime {
 			v.again(retryTime)

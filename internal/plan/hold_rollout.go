@@ -15,7 +15,7 @@ var holdRollout = Rule{
 	Runbook:  model.RunbookHold,
 	Why: "Two changes in a row would replace each server twice. " +
 		"You can also hold a rollout to check first what a change would do.",
-	Next:    "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
+	Next:    "outdated servers are replaced or changed in place, one after the other, and the workers follow",
 	Options: []Option{endHold, correctSpec, awaitTopology},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.hasRolloutWork() || v.workerHasBegun() {

@@ -23,7 +23,7 @@ var upgradeWorkersAfterServers = Rule{
 	Next: "the next group of workers gets the version; after the last one, the rollout ends",
 	Options: []Option{
 		{text: "check the Machine that the message names: its conditions say what Cluster API waits for"},
-		{text: "if the release breaks the workers, set the version of the group back: no further group gets the version then"},
+		{text: "if the release breaks the workers, set the version of the group back, unless a topology sets it: no further group gets the version then"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.upgradesWorkers() {
@@ -48,10 +48,14 @@ var upgradeWorkersAfterServers = Rule{
 }
 
 func (v *view) groupWait(g *model.WorkerGroup) model.Wait {
+	left := ""
+	if g.Left > 0 {
+		left = fmt.Sprintf(" (workers left: %d)", g.Left)
+	}
 	w := model.Wait{
 		Cause: cmp.Or(g.Wait.Cause, model.CauseWork), Remedies: []model.WaitRemedy{model.RemedyRepairWorker}, Recheck: later,
-		Message:  fmt.Sprintf("%s gets version %s (workers left: %d): %s", g.Title(), v.ControlPlane.Version, max(g.Left, 1), g.Wait.Message),
-		Blockers: []model.Blocker{{Kind: g.Kind, Name: g.Name, Unblock: "wait until its workers are available with the version, or set its version back"}},
+		Message:  fmt.Sprintf("%s gets version %s%s: %s", g.Title(), v.ControlPlane.Version, left, g.Wait.Message),
+		Blockers: []model.Blocker{{Kind: g.Kind, Name: g.Name, Unblock: "wait until its workers are available with the version, or repair them"}},
 	}
 	switch w.Cause {
 	case model.CauseWindow:

@@ -18,7 +18,7 @@ var waitForMaintenanceWindow = Rule{
 	Runbook:  model.RunbookWindows,
 	Why: "Each server that is replaced or restarted interrupts clients and lowers the failure tolerance for a while. " +
 		"A replacement that has begun is finished, and repairs do not wait.",
-	Next: "outdated servers are replaced or changed in place, one after the other, while the window is open",
+	Next: "outdated servers are replaced or changed in place, and the workers follow, while the window is open",
 	Options: []Option{
 		noAction,
 		{text: "to begin now, add a window that is open to spec.rollout.windows, or remove the field"},

@@ -27,6 +27,7 @@ import (
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // Verifier verifies the data of restores.
@@ -37,6 +38,8 @@ type Verifier struct {
 	Storage storage.Storage
 	// Members provides access to etcd members without quorum.
 	Members Members
+	// Clusters shows which workers are protected on their Nodes. Nil means none.
+	Clusters *workload.Clusters
 }
 
 // data is a source of an etcd snapshot.

@@ -15,12 +15,13 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/workers"
+	"github.com/drover-project/drover/internal/nodes"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/version"
 )
 
 // workerNodes sorts the Nodes of workers in the data. Package nodes looks after the workers that come and go later.
-func (v *Verifier) workerNodes(ctx context.Context, s *scope.Scope, rec *record.Record, nodes []file.Node) (*record.WorkerNodes, error) {
+func (v *Verifier) workerNodes(ctx context.Context, s *scope.Scope, rec *record.Record, inData []file.Node) (*record.WorkerNodes, error) {
 	machines, err := s.AllMachines(ctx, v.Live)
 	if err != nil {
 		return nil, err
@@ -31,9 +32,12 @@ func (v *Verifier) workerNodes(ctx context.Context, s *scope.Scope, rec *record.
 	}
 	// After the loss of the management cluster, the workers of the data have no Machines, and may still run applications.
 	name, isFile := record.FileOf(rec.Source)
-	mayRun := rec.OtherCluster != "" || (isFile && mayPredateCluster(s, name, nodes))
+	mayRun := rec.OtherCluster != "" || (isFile && mayPredateCluster(s, name, inData))
 	out := &record.WorkerNodes{Restored: map[string]string{}}
-	for _, n := range nodes {
+	if v.Clusters != nil {
+		out.Protected = nodes.Protected(ctx, v.Clusters, s.ClusterKey())
+	}
+	for _, n := range inData {
 		switch isRemoved := n.Machine != "" && !exists[n.Machine]; {
 		case n.Server:
 		case isRemoved && !mayRun:
@@ -70,7 +74,7 @@ func compareWorkers(ctx context.Context, r client.Reader, s *scope.Scope, rec *r
 	if err != nil {
 		return "", err
 	}
-	c := comparison{inData: rec.Workers.Restored, removed: slices.Clone(rec.Workers.Omitted)}
+	c := comparison{inData: rec.Workers.Restored, protected: rec.Workers.Protected, removed: slices.Clone(rec.Workers.Omitted)}
 	changesToken := desired.Adopted(s.ControlPlane) && slices.Contains(rec.ChangedSecrets, secrets.Names(s.Cluster.Name).Token)
 	c.losesToken = changesToken || rec.OtherCluster != ""
 	c.release, _ = version.Parse(rec.Version)
@@ -87,6 +91,8 @@ func compareWorkers(ctx context.Context, r client.Reader, s *scope.Scope, rec *r
 type comparison struct {
 	// inData has the Machine of each Node that the restore brings back.
 	inData map[string]string
+	// protected are the names of Nodes with an annotation against restarts.
+	protected []string
 	// losesToken is true if the restored servers do not know the token that workers have now.
 	losesToken bool
 	// release is that of the data, zero if unknown.
@@ -100,6 +106,7 @@ func (c *comparison) addMachine(m *clusterv1.Machine) {
 		return
 	}
 	w := workers.Worker{Machine: m}
+	c.removed = slices.DeleteFunc(c.removed, func(node string) bool { return node == m.Status.NodeRef.Name }) // the host has a new worker
 	if runs, known := version.OfKubernetes(w.Host().KubeletVersion); known && !c.release.IsZero() && runs.HasNewerMinor(c.release) {
 		c.newer = append(c.newer, m.Name)
 	}
@@ -107,7 +114,7 @@ func (c *comparison) addMachine(m *clusterv1.Machine) {
 	case hasNode && (owner == m.Name || owner == ""):
 	case w.Frozen() != "":
 		c.paused = append(c.paused, m.Name)
-	case w.Protected() != "", !w.RunsRKE2(), c.losesToken:
+	case w.Protected() != "", slices.Contains(c.protected, m.Status.NodeRef.Name), !w.RunsRKE2(), c.losesToken:
 		c.byHand = append(c.byHand, m.Name)
 	default:
 		c.registering = append(c.registering, m.Name)

@@ -71,9 +71,9 @@ var texts = []string{
 	"VirtualIP.Unmanaged",
 	"Wait.Cause", "Wait.Machine", "Wait.Message", "Wait.Remedies", "Wait.Rule",
 	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock", "Waves.Fleet",
-	"WorkerGroup.Kind", "WorkerGroup.Name", "WorkerGroup.Stage", "WorkerGroup.Unavailable",
+	"WorkerGroup.Kind", "WorkerGroup.Machine", "WorkerGroup.Name", "WorkerGroup.Stage", "WorkerGroup.Unavailable",
 	"WorkerQueue.Next", "WorkerWait.Cause", "WorkerWait.Machine", "WorkerWait.Message",
-	"WorkerWithoutNode.Machine", "WorkerWithoutNode.Problem", "WorkerWithoutNode.Remedy", "Workers.Unread",
+	"WorkerWithoutNode.Machine", "WorkerWithoutNode.Problem", "WorkerWithoutNode.Remedy", "Workers.Leftover", "Workers.Unread",
 	"WorkloadRollout.Object", "WorkloadRollout.Revision",
 }
 

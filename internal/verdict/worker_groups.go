@@ -61,7 +61,7 @@ func (j *judge) ofUnavailableWorkers() []concern {
 		out = append(out, c)
 	}
 	if workers.AreDown {
-		c := workersConcern("Cluster", j.s.Cluster.Name, fmt.Sprintf("no worker is available (%d desired)", workers.Desired), repairWorkers)
+		c := workersConcern("Cluster", j.s.Cluster.Name, fmt.Sprintf("no worker is available (%d desired)", workers.Desired), repairAdvice(workers, firstMachine(workers.Groups)))
 		c.patience = model.FailureAfter
 		return append(out, c)
 	}
@@ -73,7 +73,7 @@ func (j *judge) ofUnavailableWorkers() []concern {
 		if g.Unavailable == "" || isTimedAsUpgrade || len(out) >= mostGroups {
 			continue
 		}
-		c := workersConcern(g.Kind, g.Name, g.Unavailable, repairWorkers)
+		c := workersConcern(g.Kind, g.Name, g.Unavailable, repairAdvice(workers, g.Machine))
 		c.subject += fmt.Sprintf("/%d", g.UnavailableAt.Unix()) // the group may have been available between two observations
 		c.patience = model.JoinTime
 		c.left.Steps = g.Missing
@@ -82,7 +82,26 @@ func (j *judge) ofUnavailableWorkers() []concern {
 	return out
 }
 
-const repairWorkers = "repair the workers, or delete their Machines (" + model.RunbookWorkersUnavailable + ")"
+func firstMachine(groups []model.WorkerGroup) string {
+	for _, g := range groups {
+		if g.Machine != "" {
+			return g.Machine
+		}
+	}
+	return ""
+}
+
+// repairAdvice names a Machine that is not available, if there is one.
+func repairAdvice(w *model.Workers, machine string) string {
+	advice := "repair the workers, or delete their Machines"
+	if machine != "" {
+		advice += ", such as " + machine
+	}
+	if w.Leftover != "" {
+		advice += "; " + w.Leftover
+	}
+	return advice + " (" + model.RunbookWorkersUnavailable + ")"
+}
 
 func workersConcern(kind, name, message, unblock string) concern {
 	c := newConcern(model.CauseWorkersUnavailable, plan.RequireAvailableWorkers, message, model.RemedyRepairWorker)

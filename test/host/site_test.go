@@ -147,3 +147,17 @@ func TestACleanupStopsEtcdIfOnlyTheRuntimesAreLinked(t *testing.T) {
 	m.want("pgrep --full 'etcd --config-fil[e]'", "")
 	m.want("cat /etc/rancher/rke2-bootstrap/used", "cleaned")
 }
+
+// After a boot in the first start, the script removes the runtimes. Nothing may still run from them.
+func TestARepeatedFirstStartStopsEtcdIfOnlyTheRuntimesAreLinked(t *testing.T) {
+	m := newMachine(t, render.FirstServer)
+	oneDisk.build(m.Host)
+	m.Write("/srv/programs/data/.keep", nil, 0o644)
+	m.Link(dataDir+"/data", "/srv/programs/data")
+	m.bootstrap(`{}`)
+	m.Run("pgrep --full 'etcd --config-fil[e]' >/root/before")
+	m.Run("echo 'data/*' >" + render.ScriptPath + ".starting && rm /run/cluster-api/.starting " + render.SentinelPath)
+	m.runScriptAgain()
+	m.wantSuccess()
+	m.want("pgrep --full 'etcd --config-fil[e]' | grep -cxFf /root/before", "0")
+}

@@ -45,6 +45,7 @@ func (o *Observer) workerGroups(ctx context.Context, s *scope.Scope, observed *m
 	out := countWorkersOf(groups, machines)
 	if o.Nodes != nil {
 		out.Recheck = o.Nodes.Recheck(s)
+		out.Leftover = quoted(o.Nodes.Leftover(s))
 	}
 	for _, g := range groups {
 		group := model.WorkerGroup{Kind: g.Kind, Name: g.GetName()}
@@ -52,6 +53,7 @@ func (o *Observer) workerGroups(ctx context.Context, s *scope.Scope, observed *m
 			available := ptr.Deref(g.Available, 0)
 			group.Unavailable = fmt.Sprintf("%s has %d of %d workers available", g.Title(), available, g.Desired)
 			group.UnavailableAt = g.Availability.LastTransitionTime.UTC()
+			group.Machine = firstUnavailable(g, machines)
 			group.Missing = int(max(0, g.Desired-available))
 		}
 		o.addStage(s, observed, g, machines, &group)
@@ -60,6 +62,16 @@ func (o *Observer) workerGroups(ctx context.Context, s *scope.Scope, observed *m
 		}
 	}
 	return out
+}
+
+// firstUnavailable returns the name of a Machine of the group that is not available, empty for none.
+func firstUnavailable(g *workers.Group, machines []clusterv1.Machine) string {
+	for i := range machines {
+		if m := &machines[i]; g.Has(m) && !conditions.IsTrue(m, clusterv1.MachineAvailableCondition) {
+			return m.Name
+		}
+	}
+	return ""
 }
 
 func countWorkersOf(groups []*workers.Group, machines []clusterv1.Machine) model.Workers {
@@ -114,6 +126,9 @@ func (o *Observer) addStage(s *scope.Scope, observed *model.Observation, g *work
 		opens, _ := window.ClosedUntil(rollout.Windows, o.Now())
 		addProgress(g, machines, rollout.InPlace.WorkersFollowWindows && !opens.IsZero(), out)
 	case workers.LeftOut:
+		if has, known := version.OfKubernetes(g.Template.Version); known && has.HasNewerMinor(target) {
+			lags(model.GroupLags, "a kubelet must not be newer than the servers, so set the group back")
+		}
 	case workers.ByTopology:
 		// On the way over several minor versions, workers may skip a step.
 		if topology.Version == target.String() {
@@ -123,14 +138,16 @@ func (o *Observer) addStage(s *scope.Scope, observed *model.Observation, g *work
 		}
 	case workers.SetBack:
 		lags(model.GroupSetBack, "the group "+reason)
-	case workers.Deferred, workers.OwnedByTool, workers.LacksConsent:
+	case workers.Deferred, workers.OwnedByTool, workers.InvalidConsent, workers.LacksConsent:
 		// The image of an air-gapped worker has the release, and its version names only Kubernetes.
 		if g.Template.Version != target.Kubernetes() {
 			lags(model.GroupLags, "the group "+reason)
 		}
 	case workers.ByDrover:
 		out.Stage = model.GroupDue
-		if why := cmp.Or(g.Paused(), otherRelease(observed)); why != "" {
+		if g.Paused() != "" {
+			lags(model.GroupLags, "the group is paused")
+		} else if why := otherRelease(observed); why != "" {
 			lags(model.GroupLags, why)
 		}
 	}
@@ -162,7 +179,7 @@ func addProgress(g *workers.Group, machines []clusterv1.Machine, awaitsWindow bo
 	default:
 		return
 	}
-	out.Wait = model.WorkerWait{Message: cmp.Or(quoted(g.ScalingUp), "Cluster API changes the workers")}
+	out.Wait = model.WorkerWait{Message: cmp.Or(quoted(g.ScalingUp), "Cluster API changes the workers; if nothing happens, read the events of the group")}
 	var waits []model.WorkerWait
 	for i := range machines {
 		if w := stepOfWorker(&machines[i], awaitsWindow); g.Has(&machines[i]) && w.Message != "" {

@@ -11,7 +11,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 // syntax describes the values that a setting understands.
@@ -34,7 +34,7 @@ var syntaxes = map[string]syntax{
 	controlplanev1.IgnoredChartsAnnotation:         {areNames, "is not a list of HelmCharts: use names, separated by commas"},
 	controlplanev1.InPlaceAnnotation:               {isMode, "is not a mode: use Never, Prefer or Require"},
 	controlplanev1.SkipRotationAnnotation:          {IsReason, "protects the worker from restarts, like any value: remove the annotation instead"},
-	controlplanev1.FollowServersAnnotation:         {isConsent, "allows no version: use Always, Never, or a version such as v1.36.3+rke2r1"},
+	controlplanev1.FollowServersAnnotation:         {workers.IsConsent, "allows no version: use Always, Never, or a version such as v1.36.3+rke2r1"},
 	bootstrapv1.DataLimitAnnotation:                {isNumber, "is not a size, so no bootstrap data are written: use a number of bytes, or 0 for no limit"},
 }
 
@@ -75,11 +75,6 @@ func isBoolean(text string) bool { return text == "true" || text == "false" }
 func isMode(text string) bool {
 	mode := controlplanev1.InPlaceMode(text)
 	return mode == controlplanev1.InPlaceNever || mode.Enabled()
-}
-
-func isConsent(text string) bool {
-	_, err := version.Parse(text)
-	return err == nil || text == controlplanev1.FollowAlways || text == controlplanev1.FollowNever
 }
 
 func areNames(text string) bool {

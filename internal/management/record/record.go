@@ -119,6 +119,8 @@ type WorkerNodes struct {
 	Restored map[string]string `json:"restored,omitzero"`
 	// Omitted are the Nodes that the copy lacks, because their Machines were gone at the verification.
 	Omitted []string `json:"omitted,omitzero"`
+	// Protected are the Nodes of the running cluster that had an annotation against restarts at the verification.
+	Protected []string `json:"protected,omitzero"`
 }
 
 // Identity is what the servers of the cluster shared at the time of the data.

@@ -16,6 +16,8 @@ const awaitsMark = "drover: the worker waits for its Node"
 type NodeWait struct {
 	// AfterRestore is true if the data of the cluster may have been replaced, so that the pods of a Node prove nothing.
 	AfterRestore bool `json:"afterRestore,omitzero"`
+	// Protected is true if the Node had an annotation against restarts before the restore.
+	Protected bool `json:"protected,omitzero"`
 	// Problem is why the worker has no Node of its own, and Remedy what an operator can do. Both are empty until Drover
 	// has found a problem.
 	Problem string `json:"problem,omitzero"`

@@ -1,6 +1,7 @@
 package workers
 
 import (
+	"fmt"
 	"slices"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -30,6 +31,8 @@ const (
 	OwnedByTool
 	// SetBack means that the group has had the version from Drover, and has an older one again.
 	SetBack
+	// InvalidConsent means that the annotation may be a mistyped Never or Always.
+	InvalidConsent
 	// LacksConsent means that Drover may not set the version.
 	LacksConsent
 	// ByDrover means that Drover sets the version after the servers.
@@ -41,19 +44,23 @@ const (
 func (g *Group) CourseTo(target version.Version, topology *clusterv1.Topology) (_ Course, reason string) {
 	has, consent := g.Template.Version, g.GetAnnotations()[controlplanev1.FollowServersAnnotation]
 	current, _ := version.OfKubernetes(has)
+	isDeferred := g.BelongsToTopology() && g.isDeferred(topology.Workers)
+	// If only the rke2rN changes, Cluster API 1.14.2 finds no order of the versions, and leaves the workers as they are.
+	followsTopology := g.BelongsToTopology() && !isDeferred && !version.SameKubernetes(has, target.String())
 	switch {
-	case consent == controlplanev1.FollowNever:
+	case consent == controlplanev1.FollowNever && !followsTopology:
 		return LeftOut, "has the annotation follow-servers=Never"
 	case has == target.String():
 		return HasVersion, ""
+	case consent != "" && !IsConsent(consent):
+		return InvalidConsent, fmt.Sprintf("has the invalid annotation follow-servers=%.40q: use Always, Never or a version", consent)
 	case has == "" && !g.FollowsAlways():
 		return LeftOut, "has no version"
 	case current.Compare(target) > 0:
 		return LeftOut, "has the later version " + has
-	case g.BelongsToTopology() && g.isDeferred(topology.Workers):
+	case isDeferred:
 		return Deferred, "is deferred by an annotation in the topology"
-	// If only the rke2rN changes, Cluster API 1.14.2 finds no order of the versions, and leaves the workers as they are.
-	case g.BelongsToTopology() && !version.SameKubernetes(has, target.String()):
+	case followsTopology:
 		return ByTopology, ""
 	case g.GetAnnotations()[controlplanev1.FollowedVersionAnnotation] == target.String():
 		return SetBack, "was set back from " + target.String()
@@ -64,6 +71,12 @@ func (g *Group) CourseTo(target version.Version, topology *clusterv1.Topology) (
 	default:
 		return ByDrover, ""
 	}
+}
+
+// IsConsent reports whether a text is a valid value of the annotation follow-servers.
+func IsConsent(text string) bool {
+	_, err := version.Parse(text)
+	return err == nil || text == controlplanev1.FollowAlways || text == controlplanev1.FollowNever
 }
 
 // FollowsAlways reports whether the group has a standing consent.

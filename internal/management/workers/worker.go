@@ -96,6 +96,8 @@ func (w Worker) Protected() string {
 		}
 	}
 	switch {
+	case w.Machine != nil && AwaitsNode(w.Machine) && NodeWaitOf(w.Machine).Protected:
+		return "annotation on its previous Node"
 	case w.RunsWindows():
 		return "Windows"
 	case w.Node != nil && w.Node.Labels["type"] == "virtual-kubelet":

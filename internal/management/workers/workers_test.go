@@ -48,7 +48,7 @@ func TestCourseOfAGroup(t *testing.T) {
 		"has the version":                   {runs: target, want: HasVersion},
 		"no consent":                        {runs: older, want: LacksConsent},
 		"a consent for another version":     {runs: older, marks: marks{follows: otherBuild}, want: LacksConsent},
-		"a mistyped consent":                {runs: older, marks: marks{follows: "always"}, want: LacksConsent},
+		"a mistyped consent":                {runs: older, marks: marks{follows: "never"}, want: InvalidConsent},
 		"a consent for the version":         {runs: older, marks: marks{follows: target}, want: ByDrover},
 		"a standing consent":                {runs: older, marks: marks{follows: always, followed: older}, want: ByDrover},
 		"never":                             {runs: older, marks: marks{follows: controlplanev1.FollowNever}, want: LeftOut},
@@ -61,6 +61,7 @@ func TestCourseOfAGroup(t *testing.T) {
 		"set back":                          {runs: older, marks: marks{follows: always, followed: target}, want: SetBack},
 		"set back in Git":                   {runs: older, marks: marks{follows: always, followed: target}, change: inGit, want: SetBack},
 		"a topology":                        {runs: older, change: ofTopology, want: ByTopology},
+		"a topology ignores Never":          {runs: older, marks: marks{follows: controlplanev1.FollowNever}, change: ofTopology, want: ByTopology},
 		"a topology and only another build": {runs: otherBuild, marks: marks{follows: always}, change: ofTopology, want: ByDrover},
 	} {
 		d := deployment(c.runs, c.marks)

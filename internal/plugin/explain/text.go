@@ -122,6 +122,9 @@ func (e Explanation) writeHealth(p *page) {
 // writeVerdict writes why an operator is needed, unless other lines show that.
 func (e Explanation) writeVerdict(p *page) {
 	v := e.Verdict
+	if v != nil && v.State == verdict.Progressing && isAboutWorkers(v.Cause) {
+		p.line(headWaitsFor, "%s%s", cut(v.Message, 2*mostDetail), since(v.Since, e.Now))
+	}
 	if v == nil || v.State != verdict.NeedsOperator {
 		return
 	}

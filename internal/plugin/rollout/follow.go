@@ -106,7 +106,7 @@ func (u *Upgrade) writeEnd(all []progress) {
 	goesOn := func(p progress) bool { return p.stage != stopped && p.stage != done }
 	if len(all) == 0 || slices.ContainsFunc(all, goesOn) {
 		u.Console.Line("")
-		u.Console.Line("The upgrade of the servers and the workers goes on without the command.")
+		u.Console.Line("Neither the servers nor the workers need the command to go on.")
 		u.Console.Line("Run the same command again to follow it.")
 	}
 }

@@ -74,7 +74,7 @@ func (u *Upgrade) progressOf(ctx context.Context, c *cluster, showsMachines bool
 		switch course, reason := c.courseOf(g, u.target()); course {
 		case workers.SetBack:
 			return p.needing(stopped, "Stopped: the workers have got another version.", g.Title()+" "+reason), nil
-		case workers.LeftOut, workers.Deferred, workers.LacksConsent:
+		case workers.LeftOut, workers.Deferred, workers.InvalidConsent, workers.LacksConsent:
 			p.leftOut = append(p.leftOut, g)
 		default:
 		}

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plugin/check"
@@ -199,12 +201,19 @@ func (p *proposal) groupText(c *cluster, g *workers.Group) string {
 	case workers.HasVersion:
 		return size + " has the version"
 	case workers.ByTopology:
+		if g.GetAnnotations()[controlplanev1.FollowServersAnnotation] == controlplanev1.FollowNever {
+			return size + ", after the servers, by the topology, which ignores follow-servers=Never: to leave the group out, annotate it there with " +
+				clusterv1.ClusterTopologyDeferUpgradeAnnotation
+		}
 		return size + ", after the servers, by the topology"
 	case workers.OwnedByTool:
 		return size + " needs you after the servers: " + instructionFor(g, p.target)
 	case workers.SetBack:
 		return size + ", after the servers, although the group " + reason
 	default:
+		if g.Paused() != "" {
+			return size + " needs you after the servers: the group is paused"
+		}
 		return size + ", after the servers"
 	}
 }

@@ -164,6 +164,14 @@ func TestGroupsGetAConsentAndNoVersion(t *testing.T) {
 	g.Expect(d.Annotations).To(Equal(map[string]string{follows: reporttest.Version}))
 }
 
+func TestAMistypedNeverIsNotOverwritten(t *testing.T) {
+	g, w := NewWithT(t), &world{}
+	w.workers(w.cluster("prod", reporttest.OldVersion, "1"), "gpu", reporttest.OldVersion).SetAnnotations(map[string]string{controlplanev1.FollowServersAnnotation: "never"})
+	_, err := w.upgrade(t)
+	g.Expect(err).To(MatchError(ContainSubstring(`MachineDeployment gpu of cluster shop/prod has the invalid annotation follow-servers="never"`)))
+	g.Expect(w.writes).To(BeEmpty())
+}
+
 func TestTopology(t *testing.T) {
 	const otherBuild = "v1.36.3+rke2r0"
 	for _, c := range []struct {

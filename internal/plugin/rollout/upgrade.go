@@ -8,6 +8,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/version"
@@ -56,6 +57,11 @@ func (u *Upgrade) Run(ctx context.Context, keys []client.ObjectKey) error {
 	for _, c := range clusters {
 		if missing := c.missing(); missing != "" {
 			return errors.New(missing)
+		}
+		for _, g := range c.groups {
+			if course, reason := c.courseOf(g, u.target()); course == workers.InvalidConsent {
+				return fmt.Errorf("nothing is changed: %s of cluster %s %s", g.Title(), c.key, reason)
+			}
 		}
 	}
 	sortByWave(clusters)
