@@ -60,7 +60,8 @@ type network struct {
 }
 
 func newNetwork() (*network, error) {
-	bridge := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: bridgeName}}
+	// Without an address of its own, a bridge takes that of a port, and changes it when that machine goes.
+	bridge := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: bridgeName, HardwareAddr: net.HardwareAddr{0x06, 0, 0, 0, 0, 1}}}
 	if err := netlink.LinkAdd(bridge); err != nil {
 		return nil, fmt.Errorf("make bridge %s: %w", bridgeName, err)
 	}

@@ -53,7 +53,13 @@ func playWorkerStranded(ctx context.Context, r *harness.Run) {
 		reason := conditions.GetReason(&c.Workers(ctx)[0], clusterv1.MachineNodeReadyCondition)
 		return unless(reason == clusterv1.MachineNodeReadyUnknownReason, reason)
 	})
-	r.CheckNone("control plane", "is settled while the worker knows a server that stays", unsettled(ctx, c), "the verdict")
+	c.WaitNone(ctx, "the verdict to report the worker", func(ctx context.Context) []string {
+		v := c.TypedPlane(ctx).Status.Verdict
+		return unless(v.Cause == "WorkersUnavailable", v.Message)
+	})
+	waits := c.TypedPlane(ctx).Status.Waits
+	isStranded := slices.ContainsFunc(waits, func(w controlplanev1.Wait) bool { return w.Cause == "Worker" })
+	r.Check("control plane", "calls no worker stranded that knows a server that stays", !isStranded, "%d waits", len(waits))
 
 	c.AskForUpgrade(ctx)
 	awaitWarning(ctx, c, old.Name)
