@@ -31,7 +31,7 @@ test("filter and search narrow 1,000 clusters, and survive a reload", () =>
     assert.deepEqual((await names(page)).slice(0, 5), urgent);
     assert.match(
       await page.locator("#rows tr").nth(1).innerText(),
-      /blocked.*v1\.35\.6 → v1\.36\.3\+rke2r1\s+1\/3\s+1\s+has a slot\s*Machine checkout-eu-7xk2p is being drained/s,
+      /blocked.*v1\.35\.6 → v1\.36\.3\+rke2r1\s+1\/3\s+\d+\/\d+\s+1\s+has a slot\s*Machine checkout-eu-7xk2p is being drained.*\d+d left$/s,
     );
     await page.locator("button", { hasText: "Need an operator 5" }).click();
     assert.deepEqual(await names(page), urgent);
@@ -128,7 +128,7 @@ test("details are live, markup stays text, and a deleted cluster says so", () =>
     });
     plane.metadata.ownerReferences = [{ apiVersion: "cluster.x-k8s.io/v1beta2", kind: "Cluster", name: markup, uid: "1" }];
     await create(plane);
-    await page.locator("#rows tr", { hasText: markup }).locator("td").nth(5).click();
+    await page.locator("#rows tr", { hasText: markup }).locator("td").nth(6).click();
     await shows(page, "#details-title", markup);
     await shows(page, ".wait h2", markup);
     assert.equal(await page.locator("main img, #injected").count(), 0);
@@ -243,7 +243,7 @@ test("both views are accessible and fit the window: light, dark and narrow", () 
         await page.screenshot({ path: join(process.env.UI_SCREENSHOTS ?? settings.folder, `${view}-${look}.png`) });
         assert.deepEqual(
           await page.$$eval(
-            "html, #list, #details, #rows tr:nth-child(-n + 15) td:is(:nth-child(2), :nth-child(4), :nth-child(5))",
+            "html, #list, #details, #rows tr:nth-child(-n + 15) td:is(:nth-child(2), :nth-child(4), :nth-child(5), :nth-child(6))",
             (all) => all.filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.id || e.textContent),
           ),
           [],

@@ -101,6 +101,7 @@ func samples(now time.Time) []*controlplanev1.RKE2ControlPlane {
 		spread := time.Duration(crc32.ChecksumIEEE([]byte(key)))
 		p := reporttest.Healthy(now.Add(-situation.lasted), namespace, name, name+"-7xk2p", name+"-b9wq4", name+"-m3hzt")
 		p.CertificatesExpire = now.Add((120 + spread%240) * day)
+		p.Workers = model.Workers{Desired: 2 + int(spread%11), Available: 2 + int(spread%11)}
 		if special {
 			situation.change(p)
 		}

@@ -84,10 +84,11 @@ export function snapshot(c) {
 /** @param {Cluster} c */
 export function certificates(c) {
   const unknown = c.workerCertificates?.unknown;
-  const parts = [c.certificatesExpireAt && expiry(c.certificatesExpireAt), unknown && `${unknown} unknown`];
-  const known = parts.filter(Boolean);
-  if (known.length === 0) return none();
-  return el("span", c.certificatesExpireSoon || unknown ? "mark warn" : "", known.join(", "));
+  const parts = [];
+  if (c.certificatesExpireAt) parts.push(expiry(c.certificatesExpireAt));
+  if (unknown) parts.push(`${parts.length > 0 ? ", " : ""}${unknown} unknown`);
+  if (parts.length === 0) return none();
+  return el("span", c.certificatesExpireSoon || unknown ? "mark warn" : "", ...parts);
 }
 
 function none() {
