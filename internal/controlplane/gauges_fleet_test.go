@@ -25,6 +25,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/snapshot"
 	"github.com/drover-project/drover/internal/verdict"
+	"github.com/drover-project/drover/test/support/reporttest"
 )
 
 var updateFleet = flag.Bool("update", false, "Write the golden file with the metrics of a fleet.")
@@ -62,6 +63,15 @@ func TestSeriesOfAFleet(t *testing.T) {
 	show("full", list(full, full, full), model.SlotNotNeeded, model.Wait{Rule: "require_healthy_control_plane", Cause: model.CauseUnhealthy}, old, old, old)
 	show("nightly", list(works, works, works), model.SlotNotNeeded, model.Wait{Rule: "wait_for_maintenance_window", Cause: model.CauseWindow}, old, current, current)
 	show("lost", model.Etcd{Leaderless: []string{"n"}}, model.SlotNotNeeded, model.Wait{Rule: "keep_quorum"}, current)
+	for name, workers := range map[string]model.Workers{
+		"down":  {Desired: 1, AreDown: true},
+		"large": {Desired: 50, Available: 50, Groups: []model.WorkerGroup{{Kind: "MachineDeployment", Name: "a", Stage: model.GroupUpgrading}}},
+	} {
+		p := reporttest.Healthy(now, "shop", name, "a")
+		p.Workers = workers
+		judged := p.After(5 * time.Minute).Verdict
+		i.show(client.ObjectKey{Namespace: "shop", Name: name}, p.Observation, plan.Decide(p.Observation), judged, nil, nil)
+	}
 	i.gauges.update(client.ObjectKey{Namespace: "shop", Name: "lost"}, func(s *state) { s.upkeep = []string{"update the kubeconfig"} })
 	expiring := func(at time.Time) *clusterv1.Machine {
 		return &clusterv1.Machine{Status: clusterv1.MachineStatus{CertificatesExpiryDate: metav1.NewTime(at)}}

@@ -61,6 +61,7 @@ func TestInstall(t *testing.T) {
 	c := p.newCluster(t, "default", "first", nil)
 	t.Run("the first server of a cluster", c.started)
 	t.Run("the next server", func(t *testing.T) { i.readsReferences(t, c) })
+	t.Run("groups of workers get a version", c.fillsVersions)
 	t.Run("deletion", c.deleted)
 	t.Run("one manager of several is active", i.leads)
 	t.Run("diagnostics ask who may read them", i.diagnosticsAreGuarded)
