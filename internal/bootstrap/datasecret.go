@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/secretwrite"
 	"github.com/drover-project/drover/internal/render"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 )
 
 // generate creates the bootstrap data of a Machine. The error is a Wait if the data can't be created yet.
@@ -101,7 +102,7 @@ func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output
 	if err := r.APIReader.Get(ctx, key, found); err != nil {
 		return false, fmt.Errorf("failed to get Secret %s: %w", key, err)
 	}
-	if ref := bootstrapdata.OwnerOf(found, bootstrapv1.GroupVersion.Group, configKind); ref == nil || ref.Name != t.Config.Name {
+	if !t.owns(found) && !t.hasLostOwner(found) {
 		return false, bootstrapdata.WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 			"Secret %s already exists and does not belong to this RKE2Config; create the RKE2Config with another name", key).LookAgain()
 	}
@@ -116,7 +117,7 @@ func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output
 }
 
 // ownData corrects the owner reference of existing data. After an adoption or a restore from a backup, the reference
-// can have another version or UID, and the Secret would be deleted too early or never. The data are never changed.
+// can be missing, or have another version or UID, and the Secret would be deleted too early or never. The data are never changed.
 func (r *Reconciler) ownData(ctx context.Context, t *target) error {
 	// The manager caches only the metadata of Secrets.
 	found := &metav1.PartialObjectMetadata{}
@@ -130,16 +131,41 @@ func (r *Reconciler) ownData(ctx context.Context, t *target) error {
 		return fmt.Errorf("failed to get Secret %s: %w", key, err)
 	}
 	updated := found.DeepCopy()
-	ref := bootstrapdata.OwnerOf(updated, bootstrapv1.GroupVersion.Group, configKind)
-	if ref == nil || ref.Name != t.Config.Name {
+	switch {
+	case t.owns(found):
+		*bootstrapdata.OwnerOf(updated, bootstrapv1.GroupVersion.Group, configKind) = t.controller()
+	case len(found.OwnerReferences) == 0 && key.Name == t.Config.Name:
+		whole := &corev1.Secret{}
+		if err := r.APIReader.Get(ctx, key, whole); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("failed to get Secret %s: %w", key, err)
+		}
+		if !t.hasLostOwner(whole) {
+			return nil
+		}
+		updated.OwnerReferences = []metav1.OwnerReference{t.controller()}
+	default:
 		return nil
 	}
-	*ref = t.controller()
 	err = secretwrite.PatchWhole(ctx, r.Client, &corev1.Secret{ObjectMeta: found.ObjectMeta}, &corev1.Secret{ObjectMeta: updated.ObjectMeta})
-	if client.IgnoreNotFound(err) != nil {
+	// With OwnerReferencesPermissionEnforcement, a new owner needs the permission to delete Secrets. The data work without one.
+	mayStayWithoutOwner := apierrors.IsForbidden(err) && len(found.OwnerReferences) == 0
+	if client.IgnoreNotFound(err) != nil && !mayStayWithoutOwner {
 		return fmt.Errorf("failed to set the owner of Secret %s: %w", key, err)
 	}
 	return nil
+}
+
+// owns reports whether an owner reference of a Secret names the config.
+func (t *target) owns(secret metav1.Object) bool {
+	ref := bootstrapdata.OwnerOf(secret, bootstrapv1.GroupVersion.Group, configKind)
+	return ref != nil && ref.Name == t.Config.Name
+}
+
+// hasLostOwner reports whether a Secret with the name of the config has bootstrap data of the cluster, and no owner. The
+// other Secrets of a cluster have no format.
+func (t *target) hasLostOwner(secret *corev1.Secret) bool {
+	isOfCluster := secret.Type == secrets.Type && secret.Labels[clusterv1.ClusterNameLabel] == t.Cluster.Name
+	return len(secret.OwnerReferences) == 0 && isOfCluster && len(secret.Data[bootstrapv1.DataSecretFormatKey]) > 0
 }
 
 // controller returns the owner reference of the data.

@@ -93,13 +93,19 @@ func enqueue(q queue, requests []reconcile.Request) {
 	}
 }
 
-// ownersOf returns the control planes that control the Machines.
+// ownersOf returns the control planes that control the Machines. A Machine without a controller belongs to the control
+// plane in its label.
 func ownersOf(machines ...client.Object) []reconcile.Request {
 	var out []reconcile.Request
 	for _, machine := range machines {
-		owner := metav1.GetControllerOfNoCopy(machine)
-		if owner != nil && owner.Kind == scope.ControlPlaneKind.Kind {
-			out = append(out, reconcile.Request{NamespacedName: client.ObjectKey{Namespace: machine.GetNamespace(), Name: owner.Name}})
+		name := ""
+		if owner := metav1.GetControllerOfNoCopy(machine); owner == nil {
+			name = machine.GetLabels()[clusterv1.MachineControlPlaneNameLabel]
+		} else if owner.Kind == scope.ControlPlaneKind.Kind {
+			name = owner.Name
+		}
+		if name != "" {
+			out = append(out, reconcile.Request{NamespacedName: client.ObjectKey{Namespace: machine.GetNamespace(), Name: name}})
 		}
 	}
 	return out

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	kerrors "k8s.io/apimachinery/pkg/util/errors"
 	"k8s.io/client-go/tools/events"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -147,7 +148,25 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if _, err := finalizers.EnsureFinalizer(ctx, r.Client, cp, controlplanev1.RKE2ControlPlaneFinalizer); err != nil {
 		return ctrl.Result{}, ignoreNotFound(err)
 	}
+	if err := r.noteBackup(ctx, s); err != nil {
+		return ctrl.Result{}, ignoreNotFound(err)
+	}
 	return r.reconcile(ctx, s)
+}
+
+// noteBackup annotates a control plane that comes from a backup, before the upkeep and the status remove the signs.
+// The patch fails if the control plane has been deleted meanwhile, so that no Machine is adopted that was orphaned on purpose.
+func (r *Reconciler) noteBackup(ctx context.Context, s *scope.Scope) error {
+	cp := s.ControlPlane
+	if metav1.HasAnnotation(cp.ObjectMeta, controlplanev1.FromBackupAnnotation) || !s.IsFromBackup() {
+		return nil
+	}
+	before := cp.DeepCopy()
+	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.FromBackupAnnotation, "")
+	if err := r.Client.Patch(ctx, cp, optimistic.From(before)); err != nil {
+		return fmt.Errorf("failed to note that the control plane comes from a backup: %w", err)
+	}
+	return nil
 }
 
 // read reads a control plane. The result is nil if the control plane does not exist

@@ -34,7 +34,7 @@ var actions = map[Class][]Action{
 	ClassQueue:     {TakeSlot{}, ReleaseSlot{}},
 	ClassFollow:    {UpgradeWorkers{}},
 	ClassOperate: {
-		StartRestore{}, RefuseRestore{}, DeletePreviousNodes{}, CompleteRestore{},
+		ConfirmBackup{}, StartRestore{}, RefuseRestore{}, DeletePreviousNodes{}, CompleteRestore{},
 		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{},
 	},
 }

@@ -18,26 +18,24 @@ func (s *Observation) WorkloadObserved() bool {
 
 // Unreachable reports whether neither the kubelet nor the etcd member of a
 // server gives a sign of life. A Node that is not Ready is a sign of life: only
-// a running kubelet reports that. What could not be read proves nothing.
-func (s *Observation) Unreachable(m *Machine) bool {
-	kubeletReports := m.Node.Value.Exists && m.Node.Value.Ready != ConditionUnknown
-	nodeIsUnknown := !m.Node.Known && !m.NodeAbsent
-	if nodeIsUnknown || kubeletReports {
-		return false
-	}
-	if !s.ControlPlane.HasMembers() {
-		return true
-	}
+// a running kubelet reports that.
+func (s *Observation) Unreachable(m *Machine) Truth {
 	member, _ := s.MemberOf(m.Name)
-	etcdAnswers := member.Answers.Known && member.Answers.Value
-	return s.Etcd.Members.Known && !etcdAnswers
+	switch reports := m.KubeletReports(); {
+	case reports.IsYes(), member.Responds().IsYes():
+		return No
+	case reports.IsUnread(), s.ControlPlane.HasMembers() && !s.Etcd.Members.Known:
+		return Unread
+	default:
+		return Yes
+	}
 }
 
 // IsUnhealthy reports whether a provisioned server is known not to work: the Node is
 // missing, inherited or not Ready, or a component or the etcd member reports a problem.
 func (s *Observation) IsUnhealthy(m *Machine) bool {
 	nodeIsMissing := m.NodeAbsent && m.InfrastructureReady
-	nodeFails := m.Node.Known && s.IsNotReady(m)
+	nodeFails := m.Node.Known && s.IsNotReady(m).IsYes()
 	if nodeIsMissing || nodeFails || m.HasUnhealthyComponent() {
 		return true
 	}
@@ -47,10 +45,12 @@ func (s *Observation) IsUnhealthy(m *Machine) bool {
 
 // IsNotReady reports whether the Node is worse than it can be. Without a CNI a
 // Node is never Ready, but its kubelet reports.
-func (s *Observation) IsNotReady(m *Machine) bool {
-	kubeletReportsNotReady := m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready == ConditionFalse
-	lacksNetworkOnly := s.ControlPlane.NetworkOptional && kubeletReportsNotReady
-	return !m.NodeReady() && !lacksNetworkOnly
+func (s *Observation) IsNotReady(m *Machine) Truth {
+	if m.NodeIsUnread() {
+		return Unread
+	}
+	lacksNetworkOnly := s.ControlPlane.NetworkOptional && m.KubeletReports().IsYes()
+	return TruthOf(m.NodeReady().IsNo() && !lacksNetworkOnly)
 }
 
 // HasUnhealthyComponent reports whether a static pod is known to be unhealthy.
@@ -72,9 +72,9 @@ func (m *Machine) HasUnhealthyComponent() bool {
 func (s *Observation) HasFailed(m *Machine) (evidence string, failed bool) {
 	member, _ := s.MemberOf(m.Name)
 	switch {
-	case member.Answers.Known && member.Answers.Value:
+	case member.Responds().IsYes():
 		return "", false
-	case m.HostGone():
+	case m.HostGone().IsYes():
 		return "its infrastructure machine no longer exists", true
 	case (m.MemberForgotten || m.MayBeDownForRestart()) && !m.Deleting:
 		return "", false

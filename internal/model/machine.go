@@ -111,6 +111,8 @@ type Machine struct {
 	// server is unhealthy (Observation.IsUnhealthy) or its member is unreachable.
 	// Each step of a join begins with zero.
 	UnhealthyFor time.Duration `json:"unhealthyForNanoseconds,omitzero"`
+	// UnreadFor is how long Drover has not been able to read the Node, by Drover's own clock.
+	UnreadFor time.Duration `json:"unreadForNanoseconds,omitzero"`
 
 	// Deleting is true from the deletion timestamp on.
 	Deleting bool `json:"deleting,omitzero"`
@@ -153,6 +155,8 @@ type Machine struct {
 	Addresses []string `json:"addresses,omitzero"`
 	// Host is nil unless the Machine has no Node yet, or its host is being deleted.
 	Host *HostReport `json:"host,omitzero"`
+	// StartProblems are what may keep a server without a Node from starting. StartProblems is for messages only.
+	StartProblems []string `json:"startProblems,omitzero"`
 	// UnlinkedNode is nil unless NodeName is empty although a Node runs on the host.
 	UnlinkedNode *UnlinkedNode `json:"unlinkedNode,omitzero"`
 	// Drift is zero unless the host has another name or address than the cluster has recorded.
@@ -199,9 +203,8 @@ const (
 	PodStarting PodState = "Starting"
 )
 
-// HostGone reports whether the infrastructure machine is known to be deleted, and
-// the host with the infrastructure machine.
-func (m Machine) HostGone() bool { return m.InfrastructureGone.Known && m.InfrastructureGone.Value }
+// HostGone reports whether the infrastructure machine is deleted, and the host with it.
+func (m Machine) HostGone() Truth { return truthOfFact(m.InfrastructureGone) }
 
 // LastProgress returns when the current phase of the deletion began, else when
 // the Machine was deleted or created.
@@ -258,9 +261,32 @@ const LastRenewalDays = 7
 // counts as slow.
 const SlowJoin = 5 * time.Minute
 
-// NodeReady reports whether the Machine's Node is known to be Ready.
-func (m Machine) NodeReady() bool {
-	return m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready == ConditionTrue
+// NodeIsUnread reports whether Drover can't tell if the Machine has a Node, or what the Node reports.
+func (m *Machine) NodeIsUnread() bool { return !m.Node.Known && !m.NodeAbsent }
+
+// NodeReady reports whether the Machine's Node is Ready.
+func (m Machine) NodeReady() Truth {
+	if m.NodeIsUnread() {
+		return Unread
+	}
+	return TruthOf(m.Node.Value.Exists && m.Node.Value.Ready == ConditionTrue)
+}
+
+// KubeletReports reports whether the Node exists and its kubelet reports, Ready or not.
+func (m *Machine) KubeletReports() Truth {
+	if m.NodeIsUnread() {
+		return Unread
+	}
+	return TruthOf(m.Node.Value.Exists && m.Node.Value.Ready != ConditionUnknown)
+}
+
+// ServesAPI reports whether the API server of a server works. A kubelet reports only through that API server.
+func (m *Machine) ServesAPI() Truth {
+	pod, observed := m.Components["kube-apiserver"]
+	if reports := m.KubeletReports(); !reports.IsYes() || !observed {
+		return reports
+	}
+	return truthOfFact(pod)
 }
 
 // MachineByName returns the Machine of that name.

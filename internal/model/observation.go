@@ -25,6 +25,11 @@ type Observation struct {
 	// PreviousNodes are the Nodes of removed servers, sorted by name. The list is also empty while the Nodes are unknown.
 	PreviousNodes []PreviousNode `json:"formerNodes,omitzero"`
 
+	// UnmatchedNodes are the Nodes of servers that report and have no Machine, sorted by name. The list is empty if the
+	// Members show the servers, and while the Nodes are unknown.
+	UnmatchedNodes []UnmatchedNode `json:"unmatchedNodes,omitzero"`
+	// Backup is nil unless the objects come from a backup of the management cluster, and are not confirmed yet.
+	Backup *Backup `json:"backup,omitzero"`
 	// StrandedWorkers are sorted by name. The list is also empty while the Nodes are unknown.
 	StrandedWorkers []StrandedWorker `json:"strandedWorkers,omitzero"`
 
@@ -88,6 +93,8 @@ type ControlPlane struct {
 	// ForeignMachines are control-plane Machines of the Cluster that have another
 	// owner. These Machines may run servers of the same cluster.
 	ForeignMachines []string `json:"foreignMachines,omitzero"`
+	// UnmanagedServers are the names of the Machines, Nodes and members that the user runs beside the control plane.
+	UnmanagedServers []string `json:"unmanagedServers,omitzero"`
 	// RolloutHeld is the reason for which the user holds rollouts, empty for none.
 	RolloutHeld string `json:"rolloutHeld,omitzero"`
 	// HeldBy is the setting that holds rollouts. The value has a meaning only with RolloutHeld.
@@ -218,6 +225,8 @@ type Member struct {
 	// Answers is whether the member itself responded to a status call. Unknown when
 	// there was no path to the member.
 	Answers Fact[bool] `json:"answers"`
+	// SilentFor is how long Drover has found no path to the member without interruption, by Drover's own clock.
+	SilentFor time.Duration `json:"silentForNanoseconds,omitzero"`
 	// Alarms are the alarms raised for this member: NOSPACE, CORRUPT.
 	Alarms []string `json:"alarms,omitzero"`
 	// Database is zero unless the member has responded.
@@ -254,6 +263,12 @@ func (m Member) Voter() bool { return !m.Learner }
 // Started reports whether the member has ever started: until then etcd lists no
 // name.
 func (m Member) Started() bool { return m.Name != "" }
+
+// Responds reports whether the member itself has responded to a status call.
+func (m Member) Responds() Truth { return truthOfFact(m.Answers) }
+
+// IsBrieflySilent reports whether Drover has no path to the member, for too short a time to conclude anything.
+func (m Member) IsBrieflySilent() bool { return m.Responds().IsUnread() && m.SilentFor < FailureAfter }
 
 // Healthy reports whether the member is known to be healthy and to remain healthy:
 // started, responding, without alarm, not far behind, and on a host that is not

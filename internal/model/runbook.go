@@ -40,6 +40,10 @@ const (
 	RunbookChartNotReady = Manual + "operate/in-place-fails.md#a-chart-is-not-ready"
 	RunbookWorkerWaits   = Manual + "operate/in-place-fails.md#a-worker-waits"
 
+	RunbookStaleBackup   = Manual + "operate/management-backup.md#the-backup-is-older-than-the-cluster"
+	RunbookUnknownServer = Manual + "operate/management-backup.md#a-server-has-no-machine"
+	RunbookNoMachine     = Manual + "operate/management-backup.md#no-machine-exists"
+
 	RunbookRestoreStuck     = Manual + "operate/restore-stuck.md"
 	RunbookRotationStuck    = Manual + "operate/rotation-stuck.md"
 	RunbookSnapshotsMissing = Manual + "operate/snapshots-missing.md"

@@ -24,8 +24,8 @@ const (
 	NodeNotReady
 )
 
-// ProblemOf is the only definition of a healthy server. What is unknown is a problem, so a server may be neither
-// IsHealthy nor IsUnhealthy. A server needs no etcd member to be healthy: it may still be joining.
+// ProblemOf is the only definition of a healthy server. What is unknown is a problem.
+// A server needs no etcd member to be healthy: it may still be joining.
 func (s *Observation) ProblemOf(m *Machine) ServerProblem {
 	if m.InheritedNode != "" {
 		return HasInheritedNode
@@ -41,7 +41,7 @@ func (s *Observation) ProblemOf(m *Machine) ServerProblem {
 			return ComponentNotHealthy
 		}
 	}
-	if s.IsNotReady(m) {
+	if s.IsNotReady(m).MayBe() {
 		return NodeNotReady
 	}
 	return NoProblem
@@ -57,25 +57,39 @@ func (s *Observation) HasLeft(m *Machine) bool {
 		return false
 	}
 	// A Node that does not report may remain from a previous Machine with the same provider ID.
-	askedToLeave := m.Node.Value.RemovalRequested && m.NodeReady()
+	askedToLeave := m.Node.Value.RemovalRequested && m.NodeReady().IsYes()
 	return !m.Node.Value.Exists || askedToLeave || m.UnhealthyFor >= JoinTime
 }
 
-// IsHealthy reports whether a server has NoProblem.
-func (s *Observation) IsHealthy(m *Machine) bool { return s.ProblemOf(m) == NoProblem }
+// IsHealthy reports whether a server has NoProblem. The result is Unread if UnreadHealth has a reason.
+func (s *Observation) IsHealthy(m *Machine) Truth {
+	problem := s.ProblemOf(m)
+	if problem != NoProblem && s.isOnlyUnread(m, problem) {
+		return Unread
+	}
+	return TruthOf(problem == NoProblem)
+}
+
+func (s *Observation) isOnlyUnread(m *Machine, problem ServerProblem) bool {
+	switch {
+	case problem == HasLeftEtcd, s.IsUnhealthy(m), m.HostGone().IsYes(), m.NodeName == "": // the problem is real
+		return false
+	case problem == MemberNotHealthy:
+		_, unread := s.UnreadMember(m)
+		return unread
+	default:
+		return true
+	}
+}
 
 // UnreadHealth returns why the Node, the static pods or the member of a server could not be read, if nothing else is wrong
 // with the server. Such a server is no reason to create or delete a Machine.
 func (s *Observation) UnreadHealth(m *Machine) (reason string, unread bool) {
 	switch problem := s.ProblemOf(m); {
-	case problem == NoProblem:
-		return "", false
-	case problem == HasLeftEtcd, s.IsUnhealthy(m), m.HostGone(), m.NodeName == "": // the problem is real
+	case problem == NoProblem, !s.isOnlyUnread(m, problem):
 		return "", false
 	case problem == MemberNotHealthy:
-		// A member that stays unreachable may have stopped.
-		member, _ := s.MemberOf(m.Name)
-		return member.Answers.Reason, m.Node.Known && m.UnhealthyFor < FailureAfter
+		return s.UnreadMember(m)
 	case problem == ComponentNotHealthy:
 		names := slices.Sorted(maps.Keys(m.Components))
 		first := slices.IndexFunc(names, func(name string) bool { return !m.Components[name].Known })
@@ -85,12 +99,12 @@ func (s *Observation) UnreadHealth(m *Machine) (reason string, unread bool) {
 	}
 }
 
-// UnreadMember is UnreadHealth for a server whose etcd member has not responded.
+// UnreadMember returns why the etcd member of a server has not responded. A member that stays silent may have stopped,
+// and no longer counts as unread. Other problems of the server say nothing about its member.
 func (s *Observation) UnreadMember(m *Machine) (reason string, unread bool) {
-	if s.ProblemOf(m) != MemberNotHealthy {
-		return "", false
-	}
-	return s.UnreadHealth(m)
+	member, listed := s.MemberOf(m.Name)
+	mayRun := m.Node.Known && !m.HostGone().IsYes()
+	return member.Answers.Reason, listed && mayRun && member.IsBrieflySilent()
 }
 
 // IsUndisturbed reports whether a server lets Health.HealthyFor grow: it is healthy, votes, and is not IsInTransit. A
@@ -101,7 +115,7 @@ func (s *Observation) IsUndisturbed(m *Machine) bool {
 	}
 	member, listed := s.MemberOf(m.Name)
 	lacksVote := s.ControlPlane.HasMembers() && (!listed || !member.Voter())
-	return !lacksVote && !m.IsInTransit() && s.IsHealthy(m)
+	return !lacksVote && !m.IsInTransit() && s.IsHealthy(m).IsYes()
 }
 
 // IsInTransit reports whether a server joins, leaves or restarts. A paused Machine does none of these.

@@ -98,5 +98,5 @@ func (v *view) missingConfirmations() (reasons, confirmations []string) {
 // mayHaveNewerData reports whether a server may have data that the snapshot does
 // not contain. A first server accepts data before Drover has seen its API respond.
 func (v *view) mayHaveNewerData() bool {
-	return slices.ContainsFunc(v.machines, func(m *model.Machine) bool { return !m.HostGone() })
+	return slices.ContainsFunc(v.machines, func(m *model.Machine) bool { return !m.HostGone().IsYes() })
 }

@@ -62,14 +62,14 @@ func (v *view) restartGivesWay(restarts *model.Machine) bool {
 	if v.serversComeOrGo() || held || v.reverted() != nil {
 		return true
 	}
-	if _, lower := v.downgrade(); lower {
+	if _, lower := v.downgrade(); lower || len(v.unaccounted(v.runningServers())) > 0 {
 		return true
 	}
 	if v.operationStep() == noOperation && !hasRenewal(restarts) && v.isRenewalUrgent() {
 		return true
 	}
 	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
-		lasts := (m.Node.Known && v.IsNotReady(m)) || m.UnhealthyFor >= model.FailureAfter
-		return lasts && !v.IsHealthy(m) && !v.isRepairedByChange(m)
+		lasts := (m.Node.Known && v.IsNotReady(m).IsYes()) || m.UnhealthyFor >= model.FailureAfter
+		return lasts && !v.IsHealthy(m).IsYes() && !v.isRepairedByChange(m)
 	})
 }

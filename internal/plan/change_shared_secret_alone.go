@@ -105,7 +105,7 @@ func (v *view) nextToCall(last int, only bool) *model.Machine {
 		last++
 	}
 	for i := range v.machines {
-		if m := v.machines[(last+i)%len(v.machines)]; !m.Paused && v.IsHealthy(m) {
+		if m := v.machines[(last+i)%len(v.machines)]; !m.Paused && v.IsHealthy(m).IsYes() {
 			return m
 		}
 		if only {

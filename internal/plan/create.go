@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
@@ -27,6 +26,8 @@ func (v *view) cannotCreate() (model.Wait, bool) {
 		if verdict := quorum.Join(v.Etcd.Members.Value); !verdict.OK {
 			return v.quorumBlocked("", "no server can join", verdict), true
 		}
+	} else if w, unread := v.unreadNodesWait("no server is created"); unread {
+		return w, true
 	}
 	return v.cannotReplace()
 }
@@ -132,21 +133,4 @@ func (v *view) nextFailureDomain() string {
 	return slices.MinFunc(v.Cluster.FailureDomains, func(a, b string) int {
 		return cmp.Or(cmp.Compare(count(a, true), count(b, true)), cmp.Compare(count(a, false), count(b, false)), cmp.Compare(a, b))
 	})
-}
-
-// foreignMachines is the wait while servers may run behind Machines that the
-// control plane does not control.
-func (v *view) foreignMachines() model.Wait {
-	w := model.Wait{
-		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
-		Message: fmt.Sprintf("control-plane Machines %s of Cluster %s are not controlled by this control plane, and a new first server would start a second cluster",
-			strings.Join(v.ControlPlane.ForeignMachines, ", "), v.Cluster.Name),
-		NeedsOperator: true,
-	}
-	for _, name := range v.ControlPlane.ForeignMachines {
-		w.Blockers = append(w.Blockers, model.Blocker{
-			Kind: "Machine", Name: name, Unblock: "delete the Machine, or make the control plane its controller (metadata.ownerReferences)",
-		})
-	}
-	return w
 }

@@ -32,13 +32,13 @@ var endChangeAfterRestart = Rule{
 // outcomeOf returns how a restart ends, and whether the restart ends now.
 func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 	c := m.Change
-	responds := isKnownToServeAPI(m) || (c.State == model.ChangeFailed && m.Node.Value.Ready != model.ConditionUnknown)
+	responds := m.ServesAPI().IsYes() || (c.State == model.ChangeFailed && m.Node.Value.Ready != model.ConditionUnknown)
 	// Until the server is back, MachineHealthChecks and other rules would take the restart for a failure.
 	back := m.Deleting || c.Overdue || responds
 	switch c.State {
 	case model.ChangeSucceeded, model.ChangeFailed:
 		_, listed := v.MemberOf(m.Name)
-		healthy := v.IsHealthy(m) && (listed || !v.ControlPlane.HasMembers())
+		healthy := v.IsHealthy(m).IsYes() && (listed || !v.ControlPlane.HasMembers())
 		stillNeeded := c.Desired && !m.Deleting
 		if stillNeeded && c.State == model.ChangeFailed && m.IsDue(model.ForRotation) {
 			// Health does not prove that the server has the new key, so the restart is repeated.

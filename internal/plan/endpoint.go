@@ -21,7 +21,7 @@ func (v *view) removeFromLoadBalancers(m *model.Machine, next string) (model.Dec
 	if !v.ControlPlane.ExcludeFromLoadBalancers {
 		return pass()
 	}
-	if !m.Node.Known && m.HostGone() {
+	if !m.Node.Known && m.HostGone().IsYes() {
 		return pass() // no client reaches a host that is gone, and perhaps no API server is left to read its Node from
 	}
 	if m.NodeName == "" && m.InheritedNode != "" {

@@ -54,8 +54,11 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 		return inPlace(3, append([]change{announced(2), excluded(2, time.Hour)}, changes...)...)
 	}
 	move := func(from, to string) model.Action { return model.MoveVirtualIP{From: from, To: to} }
+	apiUnread := machine(4, func(m *model.Machine) {
+		m.Components = map[string]model.Fact[bool]{"kube-apiserver": model.Unknown[bool]("timeout", now)}
+	})
 	unrenewed := func(v *model.VirtualIP) { v.Renewed = false }
-	unmanaged := func(v *model.VirtualIP) { v.Unmanaged = []string{"cp-2"} }
+	isBarePod := func(v *model.VirtualIP) { v.Unmanaged = []string{"cp-2"} }
 	stranger := func(v *model.VirtualIP) { v.Identity = "host-7" }
 	undrained := func(changes ...change) model.Observation { return leaves(model.PhaseWaitingForPreDrain, changes...) }
 	unread := func(s *model.Observation) {
@@ -67,6 +70,7 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 		{name: "to the server that stays the longest", given: leaves(model.PhaseWaitingForPreDrain, holder("cp-2")), action: move("cp-2", "cp-4")},
 		{name: "not to a server without kube-vip", given: drained(holder("cp-2", onlyOn("cp-2", "cp-3"))), action: move("cp-2", "cp-3")},
 		{name: "not to a server without an API", given: drained(holder("cp-2"), crashing(4, "kube-apiserver")), action: move("cp-2", "cp-1")},
+		{name: "not to a server whose API server is unread", given: drained(holder("cp-2"), apiUnread), action: move("cp-2", "cp-1")},
 		{name: "to another server after a return", given: drained(holder("cp-2", returned(1))), action: move("cp-2", "cp-1")},
 		{name: "again after the removal", given: leaves(model.PhaseDeletingInfra, holder("cp-2"), removed(2)), action: move("cp-2", "cp-4")},
 		{name: "the previous holder still has the address", given: drained(holder("cp-4", heldFor(4*time.Second))), rule: waits, blames: lease},
@@ -77,11 +81,11 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 		{name: "no heir, and no API to keep", given: drained(holder("cp-2", onlyOn("cp-2")), crashing(2, "kube-apiserver")), action: removal},
 		{name: "the address always returns", given: drained(holder("cp-2", returned(3))), rule: waits, blames: lease},
 		{name: "the Lease is unknown", given: drained(unread), rule: waits},
-		{name: "a drain would delete the only kube-vip", given: undrained(holder("cp-2", onlyOn("cp-2"), unmanaged)), rule: keeps},
-		{name: "also without a holder", given: undrained(holder("", onlyOn("cp-2"), unmanaged)), rule: keeps},
-		{name: "also while it restarts", given: undrained(holder("", onlyOn(), unmanaged)), rule: keeps},
+		{name: "a drain would delete the only kube-vip", given: undrained(holder("cp-2", onlyOn("cp-2"), isBarePod)), rule: keeps},
+		{name: "also without a holder", given: undrained(holder("", onlyOn("cp-2"), isBarePod)), rule: keeps},
+		{name: "also while it restarts", given: undrained(holder("", onlyOn(), isBarePod)), rule: keeps},
 		{name: "also if the pods are unknown", given: undrained(unread), rule: keeps},
-		{name: "another kube-vip has taken over", given: undrained(holder("cp-4", unmanaged)), action: model.ExcludeFromLoadBalancers{Machine: "cp-2"}},
+		{name: "another kube-vip has taken over", given: undrained(holder("cp-4", isBarePod)), action: model.ExcludeFromLoadBalancers{Machine: "cp-2"}},
 		{name: "the holder may be the leaving server", given: drained(holder("", stranger)), rule: waits, blames: lease},
 		{name: "a restart needs no known holder", given: restarts(holder("", stranger)), action: restart},
 		{name: "in an urgent rotation", given: rotating(3, ofToken, model.RotationRestart, announced(2), holder("cp-2")), action: move("cp-2", "cp-1")},

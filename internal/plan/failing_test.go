@@ -92,7 +92,7 @@ func TestWhoLeadsIsAlive(t *testing.T) {
 					ID: 9, Name: "gone-0000000a", Leader: true, UnmatchedFor: time.Hour, NodeReady: model.ConditionFalse, Answers: model.Unknown[bool]("no Node", now),
 				})
 				s.Etcd.Members.Value[0].Leader = false
-			}),
+			}, unmanaged),
 			rule: plan.Settled,
 		},
 	})

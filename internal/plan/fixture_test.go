@@ -2,6 +2,7 @@ package plan_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -111,6 +112,7 @@ func staysSilent(i int) change {
 	return func(s *model.Observation) {
 		silent(i)(s)
 		machine(i, func(m *model.Machine) { m.UnhealthyFor = model.FailureAfter })(s)
+		member(i, func(m *model.Member) { m.SilentFor = model.FailureAfter })(s)
 	}
 }
 
@@ -216,3 +218,13 @@ func removeFailed(i int) model.Action {
 }
 
 var deleteAll = model.DeleteMachine{Machine: "cp-1", All: true, Why: "the control plane is being deleted"}
+
+// unmanaged declares all servers without a Machine as the user's own.
+func unmanaged(s *model.Observation) {
+	s.ControlPlane.UnmanagedServers = slices.Clone(s.ControlPlane.ForeignMachines)
+	for _, m := range s.Etcd.Members.Value {
+		if m.Machine == "" {
+			s.ControlPlane.UnmanagedServers = append(s.ControlPlane.UnmanagedServers, m.Name)
+		}
+	}
+}

@@ -15,7 +15,7 @@ func (v *view) isSteady() bool {
 		return false
 	}
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		return isToLeave(m) || !v.joined(m) || !v.IsHealthy(m)
+		return isToLeave(m) || !v.joined(m) || !v.IsHealthy(m).IsYes()
 	})
 }
 
@@ -89,7 +89,7 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 // changeMayRepair reports whether a server gets the pending change in place if its problem lasts.
 func (v *view) changeMayRepair(m *model.Machine) bool {
 	mayChange := v.allowsInPlace(m) && !v.mustKeepVersion(m)
-	canTakeChange := mayChange && servesAPI(m) && v.IsUnhealthy(m)
+	canTakeChange := mayChange && m.ServesAPI().IsYes() && v.IsUnhealthy(m)
 	return canTakeChange && len(v.rolloutHeld()) == 0 && v.reverted() == nil
 }
 

@@ -72,6 +72,9 @@ func RolloutHeld(s model.Observation) []model.Wait {
 // are not the one leaving, the unhealthy ones that are not replaced, and the
 // paused ones.
 func (v *view) heldBack() []model.Wait {
+	if v.Backup != nil {
+		return nil // the marks and deletions of a backup may be outdated
+	}
 	if v.IsDeleted() || v.Cluster.Paused || v.Restore != nil {
 		return nil
 	}

@@ -32,7 +32,7 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	}
 	what, unblock := "its Node to register", v.joinAdvice(m, late)
 	switch {
-	case m.HostGone():
+	case m.HostGone().IsYes():
 		what = "nothing any more: its infrastructure machine no longer exists"
 		w.Recheck = 0
 	case !m.InfrastructureReady:
@@ -72,7 +72,7 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	if listed && member.Voter() {
 		unblock += "; do not stop the host, because the quorum may need its member"
 	}
-	w.Message = fmt.Sprintf("Machine %s is joining and waits for %s", m.Name, what)
+	w.Message = fmt.Sprintf("Machine %s is joining and waits for %s%s", m.Name, what, startProblems(m))
 	w.Blockers = []model.Blocker{machineBlocker(m, unblock)}
 	return w
 }
@@ -138,7 +138,7 @@ func (v *view) canBlockJoin(m *model.Machine) bool {
 func (v *view) mayJoin(m *model.Machine) bool {
 	_, listed := v.MemberOf(m.Name)
 	neverSeen := !listed && m.NodeName == ""
-	return neverSeen && !m.HostGone() && v.joinTimeLeft(m) > 0
+	return neverSeen && !m.HostGone().IsYes() && v.joinTimeLeft(m) > 0
 }
 
 // neverJoined reports whether a server has no Node and is too late to get one.

@@ -13,7 +13,7 @@ var joinOneServerAtATime = Rule{
 	Activity: Adding,
 	Runbook:  model.RunbookNoJoin,
 	Why:      "etcd accepts one learner at a time, and each join shows that the next one can work.",
-	Next:     "once the member of the server votes, the next server is created, or the server that it replaces leaves",
+	Next:     "once the server has joined and has a Node, the next server is created, or the server that it replaces leaves",
 	Options:  []Option{checkJoiner, setSpecBack, useNoSurge},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.staying) == 0 {

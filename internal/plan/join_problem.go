@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -28,7 +29,7 @@ func (o joinProblem) applyTo(w model.Wait) model.Wait {
 // problemOf returns the problem of a new server. The second result is false if nothing shows one.
 func (v *view) problemOf(m *model.Machine) (joinProblem, bool) {
 	switch {
-	case m.HostGone():
+	case m.HostGone().IsYes():
 		return joinProblem{}, false
 	case m.HasOtherProviderID():
 		return v.otherProviderID(m), true
@@ -51,9 +52,10 @@ func (v *view) startingWait(m *model.Machine, role string) model.Wait {
 	if found {
 		w.Message = fmt.Sprintf("Machine %s %s and waits for %s", m.Name, role, o.what)
 	}
+	w.Message += startProblems(m)
 	_, hasMember := v.MemberOf(m.Name)
 	switch {
-	case m.HostGone() || m.UnlinkedNode != nil || hasMember:
+	case m.HostGone().IsYes() || m.UnlinkedNode != nil || hasMember:
 	case m.InfrastructureReady && !found:
 		w.Blockers[0].Unblock = "wait; if RKE2 does not start, read " + logsOnHost(m)
 		if w.NeedsOperator {
@@ -78,6 +80,14 @@ func logsOnHost(m *model.Machine) string {
 		files = m.Host.DataDir + "/agent/containerd/containerd.log, " + m.Host.DataDir + "/agent/logs/kubelet.log"
 	}
 	return "on " + host + ": /run/cluster-api/bootstrap.log, journalctl -u rke2-server, " + files + ", /var/log/pods"
+}
+
+// startProblems returns what may keep a server from starting as the end of a message, empty for nothing.
+func startProblems(m *model.Machine) string {
+	if len(m.StartProblems) == 0 {
+		return ""
+	}
+	return "; a possible cause: " + strings.Join(m.StartProblems, "; ")
 }
 
 // hostReport returns the text of the infrastructure provider as the end of a message, empty for none.

@@ -28,12 +28,12 @@ var keepQuorumWithoutEtcdAccess = Rule{
 		}
 		all, working := 1, 0
 		for _, other := range v.machines {
-			goneBeforeJoin := other.NodeName == "" && other.HostGone()
+			goneBeforeJoin := other.NodeName == "" && other.HostGone().IsYes()
 			if other == m || v.neverJoined(other) || goneBeforeJoin {
 				continue
 			}
 			all++
-			if other.NodeReady() && !other.Phase.PastHooks() {
+			if other.NodeReady().IsYes() && !other.Phase.PastHooks() {
 				working++
 			}
 		}

@@ -22,7 +22,7 @@ var keepVirtualIPDuringDrain = Rule{
 	decide: func(v *view) (model.Decision, bool) {
 		vip, m := v.Cluster.VirtualIP, v.leaver
 		drainIsNext := v.stage == beforeDrain && len(v.staying) > 0
-		if vip == nil || !drainIsNext || !servesAPI(m) {
+		if vip == nil || !drainIsNext || m.ServesAPI().IsNo() {
 			return pass()
 		}
 		if vip.Problem != "" {

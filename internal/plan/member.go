@@ -71,7 +71,14 @@ func (v *view) moveLeader(m *model.Machine, member model.Member, next string) (m
 			Recheck:  soon,
 		})
 	}
-	// An unreachable leader can't hand over. The others elect a new leader when
+	if member.Leader && member.IsBrieflySilent() && !m.HostGone().IsYes() {
+		reason := member.Answers.Reason
+		w := unreadMemberWait(m, reason)
+		w.Message = fmt.Sprintf("Machine %s can't %s yet: its etcd member leads, and is unreachable (%s)", m.Name, next, reason)
+		w.Blockers[0].Unblock = fmt.Sprintf("wait until the member can hand over, or has been unreachable for %s", model.FailureAfter)
+		return wait(w)
+	}
+	// A leader that stays unreachable can't hand over. The others elect a new leader when
 	// the member is removed.
 	if !member.Leader || !member.Healthy() {
 		return pass()

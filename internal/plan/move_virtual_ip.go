@@ -37,12 +37,12 @@ var moveVirtualIP = Rule{
 // heirsOf returns the servers that can take the virtual IP, the best one first. Another deleted server is an heir only
 // if the holder can't wait for a replacement.
 func (v *view) heirsOf(holder *model.Machine) []*model.Machine {
-	canWait := v.stageOf(holder) == beforeDrain && servesAPI(holder)
+	canWait := v.stageOf(holder) == beforeDrain && holder.ServesAPI().MayBe()
 	var out []*model.Machine
 	for _, m := range v.machines {
 		member, listed := v.MemberOf(m.Name)
 		hasData := (listed && member.HealthyVoter()) || !v.ControlPlane.HasMembers()
-		works := servesAPI(m) && !v.removalIsUnderWay(m) && hasData
+		works := m.ServesAPI().IsYes() && !v.removalIsUnderWay(m) && hasData
 		leavesLater := m != v.leaver && v.stageOf(m) == beforeDrain
 		stays := !m.Deleting || (leavesLater && !canWait)
 		isCandidate := m != holder && !m.Restarting() && v.Cluster.VirtualIP.Candidates[m.Name] != ""

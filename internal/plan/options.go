@@ -44,7 +44,7 @@ var (
 	replaceUnreachable = Option{
 		text: "to let Drover replace an unreachable server, set spec.remediation.unreachableSeconds",
 		applies: func(s *model.Observation) bool {
-			isUnreachable := func(m model.Machine) bool { return s.Unreachable(&m) }
+			isUnreachable := func(m model.Machine) bool { return s.Unreachable(&m).IsYes() }
 			return s.ControlPlane.Remediation.UnreachableLimit == 0 && len(s.Machines) > 1 && slices.ContainsFunc(s.Machines, isUnreachable)
 		},
 	}

@@ -50,6 +50,7 @@ func rules() []Rule { //nolint:funlen // a table
 	return []Rule{
 		respectPause,
 		deleteWholeControlPlane,
+		compareBackupWithCluster,
 		refuseNeedlessRestore,
 		refuseImpossibleRestoreOnHost,
 		verifyDataBeforeRestore,
@@ -67,6 +68,7 @@ func rules() []Rule { //nolint:funlen // a table
 		moveVirtualIP,
 		waitForRestart,
 		changeSharedSecretAlone,
+		accountForEveryServer,
 		removeFailedMemberFirst,
 		removeUnmatchedMember,
 		replaceFailedServerFirst,
@@ -192,7 +194,7 @@ func (v *view) decide(rules []Rule) model.Decision {
 			if d.Waits[i].Rule == "" {
 				d.Waits[i].Rule = rule
 			}
-			d.Waits[i] = v.withRealCause(d.Waits[i])
+			d.Waits[i] = v.withWayBack(v.withRealCause(d.Waits[i]))
 		}
 		d.Waits = append(d.Waits, v.heldBack()...)
 		d.Waits = append(d.Waits, v.rotationHeld()...)

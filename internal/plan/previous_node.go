@@ -44,7 +44,7 @@ func (v *view) clearPreviousNodes() (model.Decision, bool) {
 }
 
 // mayTakeNode reports whether the kubelet of a Machine may still register.
-func mayTakeNode(m *model.Machine) bool { return m.NodeName == "" && !m.HostGone() }
+func mayTakeNode(m *model.Machine) bool { return m.NodeName == "" && !m.HostGone().IsYes() }
 
 // previousNodeWait returns the wait for the end of a Node, and whether Drover may delete the Node now.
 func (v *view) previousNodeWait(n model.PreviousNode) (w model.Wait, mayDelete bool) {

@@ -37,7 +37,7 @@ func TestNodeOfARemovedServer(t *testing.T) {
 		{name: "holds a rollout without surge", given: healthy(3, outdated(1), surge(0), stuck), rule: rule, blames: "old"},
 		{name: "stays while a kubelet reports", given: healthy(3, remains(model.PreviousNode{Reports: true})), rule: rule, blames: "old"},
 		{name: "stays while a server may take it", given: healthy(2, replicas(3), joining(3), silent), rule: plan.JoinOneServerAtATime},
-		{name: "stays while it has a member", given: healthy(3, withMember, silent), rule: plan.Settled},
+		{name: "stays while it has a member", given: healthy(3, withMember, silent, unmanaged), rule: plan.Settled},
 		{name: "stays while the members are unknown", given: healthy(3, membersUnknown, silent)},
 		{name: "stays without access to etcd", given: healthy(3, inaccessible, silent), rule: rule, blames: "old"},
 		{

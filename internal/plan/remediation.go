@@ -102,13 +102,13 @@ func (v *view) remediationRank(m *model.Machine) int {
 // remediationHeld says why an unhealthy server is not replaced now.
 func (v *view) remediationHeld(m *model.Machine) (model.Wait, bool) {
 	restartsAlone := v.isAlone() && m == v.announced() // no replacement may join before the restart
-	if (m.MayBeDownForRestart() || restartsAlone) && !m.HostGone() {
+	if (m.MayBeDownForRestart() || restartsAlone) && !m.HostGone().IsYes() {
 		return v.changeWait(m, notReplaced(m)+": the server restarts for a change", "wait until the restart has ended or is overdue"), true
 	}
 	if _, w := v.retry(m); w != nil {
 		return *w, true
 	}
-	if m.MemberForgotten && !m.HostGone() {
+	if m.MemberForgotten && !m.HostGone().IsYes() {
 		return forgottenWait(m), true
 	}
 	if w, blocked := v.withoutReplacement(m); blocked {
@@ -163,7 +163,7 @@ func (v *view) withoutReplacement(m *model.Machine) (model.Wait, bool) {
 // cluster: its member reports a problem, its host has failed, or the server has
 // joined others and never registered a Node.
 func (v *view) memberHasFailed(m *model.Machine, member model.Member) bool {
-	if member.Answers.Known && !member.Answers.Value {
+	if member.Responds().IsNo() {
 		return true
 	}
 	_, failed := v.HasFailed(m)
@@ -183,8 +183,12 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 	if v.neverJoined(m) {
 		return model.Wait{}, false
 	}
+	if w, unread := v.unreadNodesWait(notReplaced(m)); unread {
+		w.Machine = m.Name
+		return w, true
+	}
 	_, failed := v.HasFailed(m)
-	if failed && slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && other.NodeReady() }) {
+	if failed && slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && other.NodeReady().IsYes() }) {
 		return model.Wait{}, false // a server that is being deleted may wait for its replacement
 	}
 	mayBeOnlyServer := v.ControlPlane.Remediation.SingleServer && v.ControlPlane.Datastore == model.External
@@ -234,7 +238,7 @@ func (v *view) leaverWaitsFor(m *model.Machine) bool {
 // m, although marked, is not.
 func (v *view) worseServer(m *model.Machine) (model.Wait, bool) {
 	// If no Node can be read, the cause may be the API server of m.
-	if !m.Node.Known || !v.mayBeHealthy(m) {
+	if !m.Node.Known || v.IsHealthy(m).IsNo() {
 		return model.Wait{}, false
 	}
 	for _, other := range v.staying {

@@ -73,7 +73,7 @@ func TestRemediation(t *testing.T) {
 		{name: "one whose member is off the list", given: healthy(3, notReady(2), marked(2), removed(2)), action: remediate("2", 0)},
 		{name: "one whose member may be the one without a Machine waits for the other to leave", given: healthy(4, replicas(3), notReady(2), marked(2), deleting(1, model.PhaseDraining), member(2, func(m *model.Member) {
 			m.Machine = ""
-		})), rule: "drain_before_member_removal", blames: "cp-1"},
+		}), unmanaged), rule: "drain_before_member_removal", blames: "cp-1"},
 		{name: "a healthy one that is marked waits for the broken one", given: healthy(3, dead(2), marked(3)), rule: plan.Settled, blames: "cp-2"},
 		{name: "and for one that may turn out to be broken, although servers are missing", given: healthy(2, replicas(3), machine(2, func(m *model.Machine) {
 			m.Node.Value.Ready = model.ConditionUnknown

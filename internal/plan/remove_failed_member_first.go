@@ -21,7 +21,7 @@ var removeFailedMemberFirst = Rule{
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			member, listed := v.MemberOf(m.Name)
-			mayComeBack := !m.Deleting && !m.HostGone()
+			mayComeBack := !m.Deleting && !m.HostGone().IsYes()
 			if !listed || mayComeBack || !v.mayRemoveMemberOf(m) {
 				continue
 			}

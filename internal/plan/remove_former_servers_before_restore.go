@@ -36,6 +36,9 @@ var removePreviousServersBeforeRestore = Rule{
 		if len(v.machines) == 0 || v.restoredServer() != nil {
 			return pass()
 		}
+		if w, runs := v.otherServerRuns("restore " + r.Name + " deletes no further server"); runs {
+			return wait(w)
+		}
 		return v.removeWithoutDrain(v.machines, "restore "+r.Name+" replaces all servers")
 	},
 }

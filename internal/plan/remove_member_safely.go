@@ -60,6 +60,5 @@ var removeMemberSafely = Rule{
 // the others keep quorum, and a kubelet reports that can stop the static pods. The
 // Node need not be Ready, which it is not without a network plugin.
 func (v *view) mayStop(m *model.Machine, member model.Member) bool {
-	canStopPods := m.Node.Known && kubeletReports(m)
-	return member.Voter() && canStopPods && quorum.AfterLoss(v.Etcd.Members.Value, member.ID).OK
+	return member.Voter() && m.KubeletReports().IsYes() && quorum.AfterLoss(v.Etcd.Members.Value, member.ID).OK
 }

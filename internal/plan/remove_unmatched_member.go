@@ -37,8 +37,7 @@ var removeUnmatchedMember = Rule{
 
 // isLeftBehind reports whether a deleted host left the member in etcd.
 func isLeftBehind(m *model.Member) bool {
-	answers := m.Answers.Known && m.Answers.Value
-	mayRun := m.Leader || answers || m.NodeReady != model.ConditionFalse
+	mayRun := m.Leader || m.Responds().IsYes() || m.NodeReady != model.ConditionFalse
 	staysUnmatched := m.Machine == "" && m.UnmatchedFor >= UnmatchedGrace
 	return staysUnmatched && m.Started() && !mayRun
 }

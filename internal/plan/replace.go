@@ -39,45 +39,46 @@ func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
 	if w, unread := v.unreadWait(m); unread && !v.isLastHealthy(m) {
 		return wait(w)
 	}
+	if reason, unread := v.UnreadHealth(m); unread && !v.isLastAPIServer(m, model.Truth.MayBe) {
+		return wait(unreadLeaverWait(m, reason))
+	}
 	return v.replace(m, quorum.Verdict{Why: "no healthy server would remain"})
 }
 
 // isLastHealthy is isLast if all that could not be read of the other servers works.
-func (v *view) isLastHealthy(m *model.Machine) bool { return v.isLast(m, v.mayBeHealthy, servesAPI) }
+func (v *view) isLastHealthy(m *model.Machine) bool { return v.isLast(m, model.Truth.MayBe) }
 
 // mayBeLastHealthy is isLast if all that could not be read of the other servers has failed.
-func (v *view) mayBeLastHealthy(m *model.Machine) bool {
-	return v.isLast(m, v.IsHealthy, func(other *model.Machine) bool {
-		_, unread := v.UnreadHealth(other)
-		return isKnownToServeAPI(other) && !unread
-	})
-}
+func (v *view) mayBeLastHealthy(m *model.Machine) bool { return v.isLast(m, model.Truth.IsYes) }
 
 // isLast reports whether a leaving server is healthy, no staying server is, and too
 // few deleted servers are; or whether the server has the last working API server. A
-// removal that has begun continues. healthy and serves decide which other servers count.
-func (v *view) isLast(m *model.Machine, healthy, serves func(*model.Machine) bool) bool {
+// removal that has begun continues. counts decides whether an unread server counts.
+func (v *view) isLast(m *model.Machine, counts func(model.Truth) bool) bool {
 	isFullServer := m.Node.Known && v.joined(m)
 	if !isFullServer || v.isEnding(m) || v.stageOf(m) == released {
 		return false
 	}
-	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || (listed && !member.Healthy()) {
-		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool {
-			return other != m && v.joined(other) && serves(other)
-		})
+	if v.IsUnhealthy(m) || v.hasUnhealthyMember(m) {
+		return v.isLastAPIServer(m, counts)
 	}
+	healthy := func(other *model.Machine) bool { return counts(v.IsHealthy(other)) }
 	return !slices.ContainsFunc(v.staying, healthy) && v.remainingAfter(m, healthy) < max(1, v.votersToKeep())
 }
 
-// servesAPI reports whether the API server of a server works, as far as it could be read. A kubelet
-// reports only through that API server.
-func servesAPI(m *model.Machine) bool {
-	pod := m.Components["kube-apiserver"]
-	return kubeletReports(m) && (pod.Value || !pod.Known)
+// isLastAPIServer reports whether the API server of a server may work, and that of no other server does.
+func (v *view) isLastAPIServer(m *model.Machine, counts func(model.Truth) bool) bool {
+	return m.ServesAPI().MayBe() && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool {
+		serves := other.ServesAPI()
+		if serves.IsYes() && v.IsHealthy(other).IsUnread() {
+			serves = model.Unread // the API server needs the member
+		}
+		return other != m && v.joined(other) && counts(serves)
+	})
 }
 
 func runsButStaysUnhealthy(m *model.Machine) bool {
-	return m.UnhealthyFor >= model.FailureAfter && isKnownToServeAPI(m)
+	return m.UnhealthyFor >= model.FailureAfter && m.ServesAPI().IsYes()
 }
 
 // anotherLeavesUnhealthy reports whether another deleted server is unhealthy.
@@ -92,10 +93,9 @@ func (v *view) anotherLeavesUnhealthy(than *model.Machine) bool {
 func (v *view) mayVote(m *model.Machine, member model.Member) bool {
 	_, failed := v.HasFailed(m)
 	_, unread := v.UnreadMember(m)
-	// A server whose kubelet reports never counts as failed, so the wait for its member needs another end.
-	staysUnhealthy := kubeletReports(m) && m.UnhealthyFor >= model.FailureAfter
-	mayRestart := !m.NodeReady() && !staysUnhealthy
-	unreachable := unread || (!member.Answers.Known && mayRestart)
+	// A server whose kubelet reports never counts as failed, so only the time of its member's silence ends the wait.
+	mayRestart := member.Responds().IsUnread() && !m.KubeletReports().IsYes()
+	unreachable := unread || mayRestart
 	mayComeBack := member.Voter() && unreachable && !failed
 	return m.NodeName != "" && (member.HealthyVoter() || mayComeBack)
 }
@@ -231,11 +231,12 @@ func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
 	if !v.mayServe(m) || v.stage == released {
 		return pass()
 	}
-	have, want := v.remainingAfter(m, (*model.Machine).NodeReady), 1
+	isReady := func(other *model.Machine) bool { return other.NodeReady().IsYes() }
+	have, want := v.remainingAfter(m, isReady), 1
 	if m.PreDrainHook {
 		want = v.votersToKeep()
 	}
-	if d, held := v.holdForInheritedNode(m, (*model.Machine).NodeReady, want); held {
+	if d, held := v.holdForInheritedNode(m, isReady, want); held {
 		return d, true
 	}
 	if have >= want || v.isFull() {
@@ -252,15 +253,15 @@ func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
 // mayServe reports whether a server is healthy, or its state is unknown because
 // no API server responds.
 func (v *view) mayServe(m *model.Machine) bool {
-	unknown := m.NodeName != "" && !m.Node.Known && !m.HostGone()
-	return m.NodeReady() || unknown
+	unknown := m.NodeName != "" && m.NodeReady().IsUnread() && !m.HostGone().IsYes()
+	return m.NodeReady().IsYes() || unknown
 }
 
 // idleStaying are the Machines that stay and whose Nodes are not Ready.
 func (v *view) idleStaying() []model.Blocker {
 	var out []model.Blocker
 	for _, m := range v.staying {
-		if !m.NodeReady() {
+		if !m.NodeReady().IsYes() {
 			out = append(out, machineBlocker(m, "wait until the Node is Ready again; if the server has failed, delete the Machine"))
 		}
 	}

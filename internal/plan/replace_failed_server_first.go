@@ -29,7 +29,7 @@ var replaceFailedServerFirst = Rule{
 			if _, blocked := v.cannotReplace(); blocked {
 				continue
 			}
-			if m.HostGone() {
+			if m.HostGone().IsYes() {
 				return do(model.DeleteMachine{Machine: m.Name, Why: evidence})
 			}
 			if !m.UpToDate() && len(v.replacementHeld()) == 0 {

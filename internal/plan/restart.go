@@ -50,7 +50,7 @@ func (v *view) isStuck(m *model.Machine) bool {
 	if v.hasNoSpareHost() || !m.Node.Known {
 		return false
 	}
-	runsNoTasks := !servesAPI(m) || (m.Superseded && preparesTooLong(m))
+	runsNoTasks := m.ServesAPI().IsNo() || (m.Superseded && preparesTooLong(m))
 	return runsNoTasks && v.isRepairedByChange(m)
 }
 
@@ -196,7 +196,7 @@ func hostSays(m *model.Machine) string {
 }
 
 // isRefused reports whether the pod of a task does not run, although the server could run it.
-func isRefused(m *model.Machine) bool { return m.Change.Refusal != "" && kubeletReports(m) }
+func isRefused(m *model.Machine) bool { return m.Change.Refusal != "" && m.KubeletReports().IsYes() }
 
 // refusedWait is the wait for a task that isRefused. The server may work, so the advice is no repair and no deletion.
 func (v *view) refusedWait(m *model.Machine) model.Wait {

@@ -33,7 +33,7 @@ var restartOneServerAtATime = Rule{
 			return wait(w)
 		}
 		// A worker can't start without its servers. Its steps count as work for a limited time.
-		if worker := v.WorkerRestarts.Current; worker.Cause == model.CauseWork && v.IsHealthy(m) {
+		if worker := v.WorkerRestarts.Current; worker.Cause == model.CauseWork && v.IsHealthy(m).IsYes() {
 			return wait(v.workerWait(worker))
 		}
 		return do(model.AnnounceRestart{Machine: m.Name})

@@ -147,7 +147,7 @@ func TestRestartKeepsQuorum(t *testing.T) {
 	run(t, []tcase{
 		{name: "before the choice", given: inPlace(3, unmatched(false)), rule: "restart_one_server_at_a_time", blames: "by-hand"},
 		{name: "after the drain", given: inPlace(3, announced(2), ready, unmatched(false)), rule: "keep_quorum_during_restart", blames: "by-hand"},
-		{name: "the only Machine is not the only voter", given: inPlace(1, announced(1), unmatched(true)), rule: "keep_quorum_during_restart"},
+		{name: "the only Machine is not the only voter", given: inPlace(1, announced(1), unmatched(true), unmanaged), rule: "keep_quorum_during_restart"},
 		{name: "RKE2 removes another member", given: inPlace(3, announced(2), ready, removal), rule: "keep_quorum_during_restart", blames: "node-cp-3"},
 		{name: "an election only delays", given: inPlace(3, announced(2), ready, silent(3)), rule: plan.RequireHealthyControlPlane},
 		{name: "a second announcement", given: inPlace(3, announced(2), switching(3)), action: ends("cp-2", model.Dropped)},

@@ -33,7 +33,7 @@ func (v *view) cannotRestoreOnHost() string {
 
 // lacksOnlyServer returns a wait unless the only server is known to run tasks, and to be etcd's only member.
 func (v *view) lacksOnlyServer() (model.Wait, bool) {
-	if len(v.staying) == 1 && kubeletReports(v.staying[0]) && v.Etcd.Members.Known {
+	if len(v.staying) == 1 && v.staying[0].KubeletReports().IsYes() && v.Etcd.Members.Known {
 		return model.Wait{}, false
 	}
 	w := v.restoreWait("the API, the kubelet or etcd of the server does not respond", "wait until the server responds, or restore by hand ("+withoutBucket+")")
@@ -66,8 +66,8 @@ func (v *view) seenWithQuorum() bool {
 // cannotCreateRestored returns what prevents the creation of the restored server when the
 // previous servers are gone.
 func (v *view) cannotCreateRestored() (model.Wait, bool) {
-	if len(v.ControlPlane.ForeignMachines) > 0 {
-		return v.foreignMachines(), true
+	if w, runs := v.otherServerRuns("a server with the restored data would start a second cluster"); runs {
+		return w, true
 	}
 	if len(v.machines) == 0 && v.WorkloadObserved() {
 		return v.restoreWait("a server still responds at the endpoint "+v.Cluster.Endpoint+" although no Machine exists",

@@ -66,7 +66,10 @@ func (v *view) continueOnHost() (model.Decision, bool) {
 	end := func(why string) (model.Decision, bool) {
 		return do(model.RefuseRestore{Restore: v.Restore.Name, Why: why + " (" + withoutBucket + ")"})
 	}
-	if len(v.machines) == 0 || v.machines[0].HostGone() {
+	if w, runs := v.otherServerRuns("restore " + v.Restore.Name + " waits"); runs && len(v.machines) == 0 {
+		return wait(w)
+	}
+	if len(v.machines) == 0 || v.machines[0].HostGone().IsYes() {
 		return end("the host of the server no longer exists")
 	}
 	m := v.machines[0]

@@ -98,7 +98,7 @@ func TestOnlyASingleServerMayRollBack(t *testing.T) {
 	run(t, []tcase{
 		{name: "alone", given: inPlace(1, announced(1), rollsBack), action: model.RestartServer{Machine: "cp-1"}},
 		{name: "scaled up since the preparation", given: inPlace(3, rollsBack), action: ends("cp-1", model.Dropped), rule: rule},
-		{name: "a foreign Machine", given: inPlace(1, announced(1), rollsBack, foreign), blames: "cp"},
+		{name: "a foreign Machine", given: inPlace(1, announced(1), rollsBack, foreign, unmanaged), blames: "cp"},
 		{name: "no server joins during the restart", given: inPlace(1, switching(1), rollsBack, replicas(3)), rule: "wait_for_restart"},
 	})
 }

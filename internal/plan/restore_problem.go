@@ -15,7 +15,7 @@ func RestoreProblem(s model.Observation) (model.Wait, bool) {
 		return model.Wait{}, false
 	}
 	d := DecideWith([]Rule{
-		respectPause, deleteWholeControlPlane, refuseNeedlessRestore, refuseImpossibleRestoreOnHost,
+		respectPause, deleteWholeControlPlane, compareBackupWithCluster, refuseNeedlessRestore, refuseImpossibleRestoreOnHost,
 		verifyDataBeforeRestore, removePreviousServersBeforeRestore,
 	}, s)
 	v := newView(&s)

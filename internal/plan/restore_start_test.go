@@ -84,14 +84,14 @@ func TestConfirmations(t *testing.T) {
 
 func TestBlockersComeBeforeConfirmation(t *testing.T) {
 	for text, c := range map[string]change{
-		"not controlled by this control plane": func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"other"} },
-		"Machine cp-2 is paused":               machine(2, func(m *model.Machine) { m.Paused = true }),
-		"does not exist":                       func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) },
-		"no control-plane endpoint":            func(s *model.Observation) { s.Cluster.Endpoint = "" },
-		"could not be rendered":                func(s *model.Observation) { s.Cluster.BootstrapData = model.Unknown[bool]("timeout", now) },
-		"hosts Drover":                         func(s *model.Observation) { s.Restore.Problem = "the cluster hosts Drover" },
-		"a server still responds":              func(s *model.Observation) { s.Machines = nil },
-		"no start is recorded":                 restored(1),
+		"would start a second cluster": func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"other"} },
+		"Machine cp-2 is paused":       machine(2, func(m *model.Machine) { m.Paused = true }),
+		"does not exist":               func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) },
+		"no control-plane endpoint":    func(s *model.Observation) { s.Cluster.Endpoint = "" },
+		"could not be rendered":        func(s *model.Observation) { s.Cluster.BootstrapData = model.Unknown[bool]("timeout", now) },
+		"hosts Drover":                 func(s *model.Observation) { s.Restore.Problem = "the cluster hosts Drover" },
+		"a server still responds":      func(s *model.Observation) { s.Machines = nil },
+		"no start is recorded":         restored(1),
 	} {
 		for _, s := range []model.Observation{healthy(3, restoring(otherCluster), c), healthy(3, restoring(accepted), c)} {
 			mustSay(t, s, text)

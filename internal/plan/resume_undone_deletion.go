@@ -26,7 +26,7 @@ var resumeUndoneDeletion = Rule{
 				continue
 			}
 			// A move also loses the name of the Node, and a Machine without a Node is not drained.
-			if m.NodeName == "" && !m.NodeAbsent && !m.HostGone() {
+			if m.NodeName == "" && !m.NodeAbsent && !m.HostGone().IsYes() {
 				return wait(model.Wait{
 					Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect},
 					Message:  fmt.Sprintf("Machine %s was being deleted before a move, and is not deleted again until its Node is known", m.Name),

@@ -25,7 +25,7 @@ func (v *view) isUndesired(m *model.Machine) bool {
 // mayNeedSurge reports whether one more server than desired may be the replacement of m.
 func (v *view) mayNeedSurge(m *model.Machine) bool {
 	mayBeReplaced := !m.UpToDate() && v.ControlPlane.InPlace != model.InPlaceRequire
-	return mayBeReplaced && (!v.allowsInPlace(m) || !v.IsHealthy(m))
+	return mayBeReplaced && (!v.allowsInPlace(m) || !v.IsHealthy(m).IsYes())
 }
 
 // needNotJoin reports whether a joining server is deleted instead of awaited. Its
@@ -99,7 +99,7 @@ func (v *view) isRepairedByChange(m *model.Machine) bool {
 			return v.isUndesired(m) && v.isSpare(m)
 		}
 	}
-	if !v.IsUnhealthy(m) || !v.isUndesired(m) || v.Unreachable(m) {
+	if !v.IsUnhealthy(m) || !v.isUndesired(m) || v.Unreachable(m).MayBe() {
 		return false
 	}
 	if v.hasProblemOfAll(m) {

@@ -184,6 +184,7 @@ func TestAllDeletedBesideAnUnreachableMember(t *testing.T) {
 				s.Machines[i].Deleting, s.Machines[i].Phase = true, p
 			}
 			s.Machines[1].UnhealthyFor = time.Hour
+			s.Etcd.Members.Value[1].SilentFor = time.Hour
 		}
 	}
 	run(t, []tcase{

@@ -23,7 +23,7 @@ func TestCreating(t *testing.T) {
 			s.Cluster.Certificates, s.Cluster.CertificateProblem = model.Known(false, now), "Secret demo-ca: key tls.key is missing"
 		}), blames: "cp"},
 		{name: "not with an unreadable version", given: healthy(0, fresh, func(s *model.Observation) { s.Cluster.BootstrapData = model.Known(false, now) }), rule: "start_first_server_alone", blames: "cp"},
-		{name: "not beside Machines of others", given: healthy(0, fresh, func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"theirs"} }), rule: "start_first_server_alone", blames: "theirs"},
+		{name: "not beside Machines of others", given: healthy(0, fresh, func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"theirs"} }, unmanaged), rule: "start_first_server_alone", blames: "theirs"},
 		{name: "only one first server", given: healthy(0, fresh, joining(1)), rule: "start_first_server_alone", blames: "cp-1"},
 		{name: "a first server that never came up is replaced after a change", given: healthy(0, fresh, joining(1), outdated(1)),
 			action: model.DeleteMachine{Machine: "cp-1", Why: "the server never joined and differs from the spec: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}},

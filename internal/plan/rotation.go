@@ -52,7 +52,7 @@ func (v *view) isDue(m *model.Machine) bool {
 		return false
 	}
 	stays := !m.Deleting || v.restartsWhileDeleted(m)
-	mayRunTasks := !m.Node.Known || kubeletReports(m) || m.MayBeDownForRestart()
+	mayRunTasks := !m.Node.Known || m.KubeletReports().IsYes() || m.MayBeDownForRestart()
 	return stays && mayRunTasks && !v.isLost(m)
 }
 
@@ -152,7 +152,7 @@ func (v *view) onlyOutageHelps(restarts *model.Machine) bool {
 		}
 	}
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		if m == restarts || v.IsHealthy(m) {
+		if m == restarts || v.IsHealthy(m).IsYes() {
 			return false
 		}
 		mayRegainVote := !v.isLost(m) && !v.votes(m)
@@ -168,7 +168,7 @@ func (v *view) advance(step model.RotationStep, round int) (model.Decision, bool
 // wayOutOfRotation says what ends the wait for a server that does not restart or come back. In a critical step, only a
 // server that is unreachable can leave without a replacement.
 func (v *view) wayOutOfRotation(m *model.Machine) (string, []model.WaitRemedy) {
-	if v.isSpare(m) && (v.allowed.permits(model.ClassJoin) || v.Unreachable(m)) {
+	if v.isSpare(m) && (v.allowed.permits(model.ClassJoin) || v.Unreachable(m).IsYes()) {
 		return restartByHand + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRestartServer, model.RemedyDeleteMachine}
 	}
 	return restartByHand + ", or restore a snapshot; do not delete the Machine, because no replacement could join",
@@ -177,7 +177,7 @@ func (v *view) wayOutOfRotation(m *model.Machine) (string, []model.WaitRemedy) {
 
 // rotationHeld returns why a pending rotation does not begin.
 func (v *view) rotationHeld() []model.Wait {
-	if !v.inStep(model.RotationPending) || v.IsDeleted() {
+	if !v.inStep(model.RotationPending) || v.IsDeleted() || v.Backup != nil {
 		return nil
 	}
 	if r := v.Rotation; r.Started { // the record is lost

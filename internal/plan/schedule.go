@@ -75,6 +75,9 @@ func (v *view) mayReleaseSlot() bool {
 	if v.ControlPlane.Slot != model.SlotTaken || v.allowed.suspendsRollout() || !v.isSteady() {
 		return false
 	}
+	if v.Workers.Unread != "" {
+		return false // a group may still be on its way
+	}
 	return !v.hasRolloutWork() || v.rolloutRests()
 }
 

@@ -15,7 +15,7 @@ var startFirstServerAlone = Rule{
 	Activity: Adding,
 	Runbook:  model.RunbookNoJoin,
 	Why:      "Two first servers would start two separate clusters with the same name.",
-	Next:     "the other servers join one after the other",
+	Next:     "the control plane is initialized; with more than one replica, further servers join one after the other",
 	Options: []Option{
 		{text: "if the first Machine exists, read its bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)"},
 		{deletion: "delete a Machine that never comes up; another first server is created, and may get the same host"},
@@ -25,8 +25,8 @@ var startFirstServerAlone = Rule{
 			return pass()
 		}
 		if len(v.staying) == 0 {
-			if len(v.ControlPlane.ForeignMachines) > 0 {
-				return wait(v.foreignMachines())
+			if w, runs := v.otherServerRuns("a new first server would start a second cluster"); runs {
+				return wait(w)
 			}
 			if w, blocked := v.missingPrerequisite(); blocked {
 				return wait(w)

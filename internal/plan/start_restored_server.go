@@ -13,7 +13,7 @@ var startRestoredServer = Rule{
 	Patience:       stepPatience,
 	SubjectRunbook: model.RunbookRestoreStuck,
 	Why:            "Two servers that start with the restored data would become two separate clusters with the same name.",
-	Next:           "the Nodes of the previous servers are deleted; then the other servers join one after the other",
+	Next:           "the Nodes of the previous servers are deleted; with more than one replica, further servers then join one after the other",
 	Options: []Option{
 		{text: "check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)"},
 		{deletion: "delete a Machine that never starts; Drover creates another one"},
@@ -51,7 +51,7 @@ var startRestoredServer = Rule{
 func (v *view) restoreFailed(m *model.Machine) string {
 	responded := m.NodeName != "" && v.ControlPlane.Initialized
 	switch {
-	case m.HostGone():
+	case m.HostGone().IsYes():
 		return "its infrastructure machine no longer exists"
 	case m.Deleting && !m.PreTerminateHook:
 		return "its host is being deleted"

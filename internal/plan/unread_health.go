@@ -7,23 +7,9 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// mayBeHealthy reports whether a server is healthy as far as it could be read. A step that needs a healthy server asks
-// IsHealthy. A step that creates or deletes a Machine because a server is not healthy asks here.
-func (v *view) mayBeHealthy(m *model.Machine) bool {
-	_, unread := v.UnreadHealth(m)
-	return unread || v.IsHealthy(m)
-}
-
 // unreadAPI returns why the pod of the API server could not be read, although the kubelet reports.
 func unreadAPI(m *model.Machine) (reason string, unread bool) {
-	pod, observed := m.Components["kube-apiserver"]
-	return pod.Reason, observed && !pod.Known && kubeletReports(m)
-}
-
-// isKnownToServeAPI is servesAPI for a step that is right only if the API server works.
-func isKnownToServeAPI(m *model.Machine) bool {
-	_, unread := unreadAPI(m)
-	return servesAPI(m) && !unread
+	return m.Components["kube-apiserver"].Reason, m.Node.Known && m.ServesAPI().IsUnread()
 }
 
 // unreadWait returns the wait of a leaving server for another server whose health could not be read, or else for an
@@ -59,4 +45,34 @@ func unreadMemberWait(m *model.Machine, reason string) model.Wait {
 		Blockers: []model.Blocker{machineBlocker(m, unblock)},
 		Recheck:  shortly,
 	}
+}
+
+// unreadLeaverWait is the wait of a leaving server that needs a healthy replacement only if the server is healthy itself.
+func unreadLeaverWait(m *model.Machine, reason string) model.Wait {
+	return model.Wait{
+		Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect, model.RemedyRepairServer},
+		Machine:  m.Name,
+		Message:  fmt.Sprintf("Machine %s can't leave yet: its health is unknown, and no other server is healthy (%s)", m.Name, reason),
+		Blockers: []model.Blocker{machineBlocker(m, "wait until Drover can read the health of the server, or repair the other servers")},
+		Recheck:  shortly,
+	}
+}
+
+// unreadNodesWait returns a wait while the Nodes of a control plane without members have been unread for only a moment.
+// In an outage that lasts, a new server may bring the API back. what is the step that waits.
+func (v *view) unreadNodesWait(what string) (model.Wait, bool) {
+	if !v.ControlPlane.Initialized || v.outageLasts() {
+		return model.Wait{}, false
+	}
+	for _, m := range v.staying {
+		if m.NodeIsUnread() && !m.HostGone().IsYes() && m.UnreadFor < model.FailureAfter {
+			return model.Wait{
+				Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect},
+				Message:  fmt.Sprintf("%s yet: the Node of Machine %s could not be read (%s)", what, m.Name, m.Node.Reason),
+				Blockers: []model.Blocker{machineBlocker(m, fmt.Sprintf("wait until the workload API responds, or has been unreachable for %s", model.FailureAfter))},
+				Recheck:  later,
+			}, true
+		}
+	}
+	return model.Wait{}, false
 }

@@ -31,6 +31,11 @@ func TestFailedReadCostsNoMachine(t *testing.T) {
 	}
 	othersAreRead := func(s *model.Observation) { s.Machines[1].Components, s.Machines[2].Components = nil, nil }
 	superseded := machine(2, func(m *model.Machine) { m.Superseded = true })
+	ownPodsUnread := machine(1, func(m *model.Machine) {
+		m.Components = map[string]model.Fact[bool]{"kube-proxy": model.Unknown[bool]("timeout", now)}
+	})
+	staysUnread := machine(1, func(m *model.Machine) { m.UnreadFor = model.FailureAfter })
+	oldProblem := machine(1, func(m *model.Machine) { m.UnhealthyFor = time.Hour })
 	rescue := model.CreateMachine{Purpose: model.Rescue}
 	run(t, []tcase{
 		{name: "before the drain", given: healthy(3, surge(0), held, podsUnread), rule: plan.ReplacementBeforeDrain, blames: "cp-2"},
@@ -55,6 +60,17 @@ func TestFailedReadCostsNoMachine(t *testing.T) {
 		{
 			name: "its member stays unreachable", given: stuck(staysSilent(2)),
 			action: model.DeleteMachine{Machine: "cp-2", Why: "the server has not come back from a change that is no longer desired"},
+		},
+		{
+			name: "the leaving server may be unhealthy too", given: healthy(3, surge(0), held, crashing(2, "kube-scheduler"), crashing(3, "kube-scheduler"), ownPodsUnread),
+			rule: plan.ReplacementBeforeDrain, blames: "cp-1",
+		},
+		{name: "the only server is marked", given: healthy(1, external, singleServer, marked(1), nodesUnread)},
+		{name: "one of three is marked", given: healthy(3, external, singleServer, marked(1), nodesUnread)},
+		{name: "the only server stays unread", given: healthy(1, external, singleServer, marked(1), nodesUnread, staysUnread), action: remediate("1", 0)},
+		{
+			name: "an old problem is no silence of the member", given: healthy(3, held, excluded(1, time.Minute), crashing(1, "kube-scheduler"), oldProblem, silent(1)),
+			rule: plan.ReplacementBeforeDrain, blames: "cp-1",
 		},
 		{name: "a replacement that is needed either way", given: healthy(3, held, podsUnread), action: rescue},
 		{name: "servers that are known to be unhealthy", given: healthy(3, surge(0), held, podsUnread, notReady(2), notReady(3)), action: rescue},

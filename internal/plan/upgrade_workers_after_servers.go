@@ -26,6 +26,13 @@ var upgradeWorkersAfterServers = Rule{
 		{text: "if the release breaks the workers, set the version of the group back, unless a topology sets it: no further group gets the version then"},
 	},
 	decide: func(v *view) (model.Decision, bool) {
+		if v.Workers.Unread != "" && v.ControlPlane.Slot == model.SlotTaken && v.serversAreDone() {
+			return wait(model.Wait{
+				Cause: model.CauseWork, Recheck: later,
+				Message:  "the rollout keeps its slot, because the groups of workers could not be read: " + v.Workers.Unread,
+				Blockers: []model.Blocker{v.clusterBlocker("wait until Drover can read the MachineDeployments and MachinePools")},
+			})
+		}
 		if !v.upgradesWorkers() {
 			return pass()
 		}

@@ -82,7 +82,7 @@ func (v *view) allRunDesiredVersion() bool {
 func (v *view) upgradedBeyond(desired version.Version) *model.Machine {
 	for _, m := range v.machines {
 		runs, known := version.OfKubernetes(m.Runs)
-		if !known || !runs.HasNewerMinor(desired) || m.HostGone() {
+		if !known || !runs.HasNewerMinor(desired) || m.HostGone().IsYes() {
 			continue
 		}
 		byDrover := m.Restarting() && version.SameKubernetes(m.Runs, m.Change.Version)

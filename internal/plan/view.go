@@ -128,7 +128,7 @@ func (v *view) drainIsDue(m *model.Machine) bool {
 // of etcd. Such a member would fail at an unpredictable time, which must not
 // coincide with another removal.
 func (v *view) joinsDespiteRelease(m *model.Machine) bool {
-	return m.NodeName == "" && !m.HostGone() && v.stageOf(m) == released
+	return m.NodeName == "" && !m.HostGone().IsYes() && v.stageOf(m) == released
 }
 
 // compareLeaving orders the Machines that are being deleted. The Machine with
@@ -161,13 +161,20 @@ func (v *view) cost(m *model.Machine) int {
 	switch member, listed := v.MemberOf(m.Name); {
 	case !listed && v.ControlPlane.HasMembers():
 		return 0
-	case listed && !member.HealthyVoter(), m.Node.Known && !servesAPI(m):
+	case listed && !member.Voter(), v.hasUnhealthyMember(m), m.Node.Known && m.ServesAPI().IsNo():
 		return 1
 	case v.IsUnhealthy(m):
 		return 2
 	default:
 		return 3
 	}
+}
+
+// hasUnhealthyMember reports whether etcd lists a member of the server that is not healthy, and not merely unread.
+func (v *view) hasUnhealthyMember(m *model.Machine) bool {
+	member, listed := v.MemberOf(m.Name)
+	_, unread := v.UnreadMember(m)
+	return listed && !member.Healthy() && !unread
 }
 
 // removalIsUnderWay reports whether RKE2 was asked to remove the Machine's member
@@ -179,7 +186,7 @@ func (v *view) removalIsUnderWay(m *model.Machine) bool {
 }
 
 // isEnding reports whether the host is gone, or RKE2 removes the member.
-func (v *view) isEnding(m *model.Machine) bool { return m.HostGone() || v.removalIsUnderWay(m) }
+func (v *view) isEnding(m *model.Machine) bool { return m.HostGone().IsYes() || v.removalIsUnderWay(m) }
 
 // hasNoMember reports whether etcd's list was read, and has no member of the Machine.
 func (v *view) hasNoMember(m *model.Machine) bool {
@@ -189,11 +196,6 @@ func (v *view) hasNoMember(m *model.Machine) bool {
 
 // membersAreUnknown reports whether there is a list of members that could not be read.
 func (v *view) membersAreUnknown() bool { return v.ControlPlane.HasMembers() && !v.Etcd.Members.Known }
-
-// kubeletReports reports whether the Node exists and its kubelet reports, Ready or not.
-func kubeletReports(m *model.Machine) bool {
-	return m.Node.Value.Exists && m.Node.Value.Ready != model.ConditionUnknown
-}
 
 // removalOfAnother returns another Machine whose member RKE2 is removing, nil for
 // none. Two removals at once are counted as if each were the only one, and
@@ -274,7 +276,7 @@ func (v *view) isSpare(m *model.Machine) bool {
 
 // anotherIsReady reports whether another staying server has a Ready Node.
 func (v *view) anotherIsReady(than *model.Machine) bool {
-	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool { return m != than && m.NodeReady() })
+	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool { return m != than && m.NodeReady().IsYes() })
 }
 
 // serversComeOrGo reports whether a server leaves, is missing, or is one too many.

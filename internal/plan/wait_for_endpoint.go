@@ -30,12 +30,13 @@ var waitForEndpoint = Rule{
 			return pass()
 		}
 		// The server may itself be the cause, and only the timeout of its drain then ends the outage.
-		mayBeCause := v.stage == beforeDrain && !servesAPI(m)
+		mayBeCause := v.stage == beforeDrain && m.ServesAPI().IsNo()
 		allArePaused := m == nil && len(v.staying) == 0 // the rule for missing servers creates the replacement
 		if v.stage == drained || mayBeCause || allArePaused {
 			return pass()
 		}
-		if m != nil && !slices.ContainsFunc(v.staying, servesAPI) {
+		mayServeAPI := func(other *model.Machine) bool { return other.ServesAPI().MayBe() }
+		if m != nil && !slices.ContainsFunc(v.staying, mayServeAPI) {
 			return v.replace(m, quorum.Verdict{Why: "the control-plane endpoint does not respond, and no working server stays"})
 		}
 		w := model.Wait{

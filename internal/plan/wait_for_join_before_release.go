@@ -54,8 +54,8 @@ var waitForJoinBeforeRelease = Rule{
 			return do(model.BlockJoins{Machine: m.Name})
 		}
 		w.Message = fmt.Sprintf("Machine %s was deleted while joining, and the cluster could not lose the server again (%s); "+
-			"the Machine is released when its member is removed, or when Drover has blocked the join (after %s, if etcd is healthy)", m.Name, verdict.Why, model.FailureAfter)
-		w.Blockers = []model.Blocker{machineBlocker(m, "wait until Drover has blocked the join, or until etcd lists the Machine's member")}
+			"the Machine is released when Drover has blocked the join, after %s if etcd is healthy, and a member that joins before is removed first", m.Name, verdict.Why, model.FailureAfter)
+		w.Blockers = []model.Blocker{machineBlocker(m, "wait until Drover has blocked the join")}
 		return wait(w)
 	},
 }

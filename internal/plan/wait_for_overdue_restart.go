@@ -32,7 +32,7 @@ var waitForOverdueRestart = Rule{
 		if m == nil || !m.Change.Overdue {
 			return pass()
 		}
-		if isRefused(m) && v.mayBeHealthy(m) {
+		if isRefused(m) && v.IsHealthy(m).MayBe() {
 			return wait(v.refusedWait(m))
 		}
 		if !m.Change.Purpose.Traits().MayBeRemediated {
@@ -42,7 +42,7 @@ var waitForOverdueRestart = Rule{
 		w := forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported the result of its restart in time%s", m.Name, hostSays(m)), advice),
 			model.CauseOverdue, remedies...)
 		mayBeDeleted := !m.Change.Desired && !m.Paused && !m.Deleting
-		if !mayBeDeleted || v.mayBeHealthy(m) || !v.isSpare(m) {
+		if !mayBeDeleted || v.IsHealthy(m).MayBe() || !v.isSpare(m) {
 			return wait(w)
 		}
 		if held := v.replacementHeld(); len(held) > 0 {

@@ -55,7 +55,7 @@ var waitForRestartedServer = Rule{
 		case c.State == model.ChangeFailed && c.Purpose.ComesAfterChanges():
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("%s of Machine %s has failed, and no other host %s%s", t.Subject, m.Name, t.Verb, hostSays(m)), wayOut),
 				model.CauseFailed, remedies...))
-		case c.State == model.ChangeFailed && v.IsHealthy(m):
+		case c.State == model.ChangeFailed && v.IsHealthy(m).IsYes():
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reported the change as failed, and has not found RKE2 healthy since%s", m.Name, hostSays(m)),
 				"Drover asks the host again every minute; repair what the message names, correct the spec, or repeat the restart ("+model.Manual+"operate/in-place-fails.md)"),
 				model.CauseFailed, model.RemedyRepairServer, model.RemedyChangeSpec))

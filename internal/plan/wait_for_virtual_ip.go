@@ -36,7 +36,7 @@ var waitForVirtualIP = Rule{
 		if vip == nil || m == nil {
 			return pass()
 		}
-		if !servesAPI(m) || v.removalIsUnderWay(m) {
+		if m.ServesAPI().IsNo() || v.removalIsUnderWay(m) {
 			return pass()
 		}
 		settle := vip.Duration

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
@@ -21,7 +22,7 @@ import (
 const stateKey = "state"
 
 func secretOf(m *clusterv1.Machine) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name + "-in-place"}}
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name + secrets.NewStateSuffix}}
 }
 
 // keep stores the new state.
@@ -53,13 +54,18 @@ func (c *Changer) keep(ctx context.Context, s *Subject, to desired.State) error 
 	return nil
 }
 
-// kept returns the Secret for the new state, nil for none. A Secret of another owner does not count.
+// kept returns the Secret for the new state, nil for none. A Secret of another owner does not count, and a backup
+// may have lost the owner.
 func (c *Changer) kept(ctx context.Context, m *clusterv1.Machine) (*corev1.Secret, error) {
 	secret := secretOf(m)
 	if err := c.Live.Get(ctx, client.ObjectKeyFromObject(secret), secret); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("failed to read Secret %s: %w", secret.Name, err)
 	}
-	if slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == "Machine" && o.Name == m.Name }) {
+	isOwned := slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == "Machine" && o.Name == m.Name })
+	isOfCluster := secret.Type == secrets.Type && secret.Labels[clusterv1.ClusterNameLabel] == m.Spec.ClusterName
+	hasOnlyState := len(secret.Data) == 0 || len(secret.Data[stateKey]) > 0
+	hasLostOwner := len(secret.OwnerReferences) == 0 && isOfCluster && hasOnlyState
+	if isOwned || hasLostOwner {
 		return secret, nil
 	}
 	return nil, nil //nolint:nilnil // there is no such Secret

@@ -17,7 +17,17 @@ import (
 // with spec.clusterUID. A confirmation that is added after the verification is meant for this Cluster.
 func hasDoubtfulConfirmation(s *scope.Scope, q record.Request, nodes []file.Node) bool {
 	name, isFile := record.FileOf(q.Source)
-	return isFile && !confirmation(&record.Operation{Request: q}).LossSince.IsZero() && mayPredateCluster(s, name, nodes)
+	isConfirmed := isFile && !confirmation(&record.Operation{Request: q}).LossSince.IsZero()
+	return isConfirmed && (mayPredateCluster(s, name, nodes) || wasVerifiedAsAnother(s.Operation, q))
+}
+
+// wasVerifiedAsAnother reports whether the request is a copy of one that was verified before. The original may have
+// run since a backup of the management cluster.
+func wasVerifiedAsAnother(o *record.Operation, q record.Request) bool {
+	if !o.Is(record.Restores) || o.Name != q.Object.GetName() || o.Stored == nil {
+		return false
+	}
+	return o.Stored.Phase == record.Verified && o.Stored.Request != q.Object.GetUID()
 }
 
 // mayPredateCluster reports whether a file may be older than the Cluster object. Without a clock, two things prove the

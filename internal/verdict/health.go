@@ -136,7 +136,7 @@ func (j *judge) ofServers() []concern {
 		case m.Deleting, m.NodeName == "", m.Restarting():
 		case j.isIdle() && j.s.IsUnhealthy(&m):
 			out = append(out, j.forServer(unhealthy(cmp.Or(m.DriftProblem(), j.Unready, "Machine "+m.Name+" is unhealthy")), server))
-		case j.s.Unreachable(&m) && !isReplaced:
+		case j.s.Unreachable(&m).IsYes() && !isReplaced:
 			out = append(out, j.forServer(unhealthy(cmp.Or(m.DriftProblem(), "Machine "+m.Name+" is unreachable")), server))
 		}
 	}
@@ -168,7 +168,7 @@ func (j *judge) forServer(c concern, b model.Blocker) concern {
 	}
 	c.subject += "/" + name
 	m, found := j.s.MachineByName(name)
-	if found && j.s.Unreachable(&m) {
+	if found && j.s.Unreachable(&m).IsYes() {
 		// After that limit, Drover replaces the server by itself.
 		c.patience += j.s.ControlPlane.Remediation.UnreachableLimit
 	}

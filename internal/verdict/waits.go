@@ -120,7 +120,7 @@ func (j *judge) forJoin(c concern) concern {
 		c.proven = true
 	}
 	// Only a host that has given no sign yet may just boot slowly.
-	if listed || m.NodeName != "" || m.HostGone() {
+	if listed || m.NodeName != "" || m.HostGone().IsYes() {
 		c.cause = model.CauseOverdue
 	}
 	return c

@@ -226,6 +226,9 @@ func watch(earlier, all []*peer, now time.Time) {
 			}
 		}
 		if waiting == nil || p.Passed {
+			// The soak time of a value runs before a later wave asks for the value.
+			isOnTrial := p.Watch.Last.Complete && len(p.Record.unsoaked()) > 0
+			p.result.Watched = !p.Passed && p.Watch.Last.HasChecks && isOnTrial
 			continue
 		}
 		isStale := asking > p.Wave && p.Watch.Soaked && now.Sub(p.Watch.HealthyAt) >= model.FailureAfter/2

@@ -182,14 +182,15 @@ func (f Field) rejected(now time.Time) Field {
 	return f
 }
 
-// seeWatch records what a Watch shows. If no later wave waits, the health checks are not read, and a change has soaked
-// after the soak time without a known problem.
+// seeWatch records what a Watch shows. Without health checks, a change has also soaked after the soak time without a
+// known problem. With checks, only Watched observations count.
 func (r *SettingsRecord) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 	if w.Revision != r.Revision {
 		return
 	}
 	last := &w.Last
-	hasLasted := last.Complete && last.Health == NotChecked && now.Sub(w.CalmSince) >= soak
+	showsNoProblem := last.Health == NotChecked && !last.HasChecks
+	hasLasted := last.Complete && showsNoProblem && now.Sub(w.CalmSince) >= soak
 	isOnTrial := len(r.unsoaked()) > 0
 	hasSoaked := (w.Soaked || hasLasted) && !w.isFailing()
 	if last.Complete && (r.Unfinished || hasSoaked) {

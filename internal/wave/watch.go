@@ -42,7 +42,9 @@ type Sample struct {
 	WorkersLag string
 	// Watched is true if the observation was made for a later wave.
 	Watched bool
-	Health  Health
+	// HasChecks is true if the control plane has health checks, which only a Watched observation reads.
+	HasChecks bool
+	Health    Health
 	// HealthyFor is how long Healthy has been observed without interruption.
 	HealthyFor time.Duration
 	// Restarts counts the restarts of each container. Restarts is read only while Watched.

@@ -81,6 +81,26 @@ const (
 	// Set by you on: control plane.
 	AcceptedTemplatesAnnotation = "rke2.controlplane.cluster.x-k8s.io/accepted-templates"
 
+	// UnmanagedServersAnnotation contains the names of servers that have no Machine of the control plane, separated by
+	// commas: names of Nodes, etcd members or foreign Machines. Drover creates and removes servers beside these. See
+	// docs/operate/management-backup.md.
+	//
+	// Set by you on: control plane.
+	UnmanagedServersAnnotation = "rke2.controlplane.cluster.x-k8s.io/unmanaged-servers"
+
+	// FromBackupAnnotation means that the objects of the cluster come from a backup of the management cluster. Drover changes
+	// nothing until it has compared them with the cluster, and then removes the annotation. Remove it yourself to accept the
+	// objects as they are. See docs/operate/management-backup.md.
+	//
+	// Set by Drover on: control plane.
+	FromBackupAnnotation = "rke2.controlplane.cluster.x-k8s.io/from-backup"
+
+	// ManagedSecretAnnotation marks a Secret of another type than cluster.x-k8s.io/secret that the previous provider has
+	// created. Drover still renews that Secret after a backup has lost its owner.
+	//
+	// Set by Drover on: Secret CLUSTER-kubeconfig of an adopted cluster.
+	ManagedSecretAnnotation = "rke2.controlplane.cluster.x-k8s.io/managed"
+
 	// IgnoredChartsAnnotation contains names of RKE2's HelmCharts, separated by commas. A change in place does not wait
 	// for these charts between two servers. See docs/operate/in-place.md.
 	//

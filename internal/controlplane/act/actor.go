@@ -164,6 +164,8 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 		return a.takeSnapshot(ctx, s, act)
 	case model.TakeSlot:
 		return a.takeSlot(ctx, s, observed)
+	case model.ConfirmBackup:
+		return a.confirmBackup(ctx, s)
 	case model.ReleaseSlot:
 		return a.releaseSlot(ctx, s, observed)
 	case model.UpgradeWorkers:

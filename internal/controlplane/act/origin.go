@@ -32,3 +32,10 @@ func (a *Actor) recordOrigin(ctx context.Context, s *scope.Scope, purpose model.
 	}
 	return a.patchControlPlane(ctx, s, updated)
 }
+
+// confirmBackup ends the comparison of restored objects with the cluster.
+func (a *Actor) confirmBackup(ctx context.Context, s *scope.Scope) error {
+	updated := s.ControlPlane.DeepCopy()
+	delete(updated.Annotations, controlplanev1.FromBackupAnnotation)
+	return a.patchControlPlane(ctx, s, updated)
+}

@@ -32,6 +32,7 @@ func controlPlane(s *scope.Scope) model.ControlPlane {
 		Version:                  cp.Spec.Version,
 		InPlace:                  inPlaceMode(cp),
 		ForeignMachines:          slices.Sorted(maps.Keys(s.Foreign)),
+		UnmanagedServers:         desired.ListedIn(cp, controlplanev1.UnmanagedServersAnnotation),
 		RolloutHeld:              held,
 		HeldBy:                   heldBy,
 		Deleting:                 !cp.DeletionTimestamp.IsZero(),

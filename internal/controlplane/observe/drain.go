@@ -84,7 +84,7 @@ func (o *Observer) findProtected(ctx context.Context, s *scope.Scope, w workload
 			if r, _ := restart.RecordOf(machine); r.Protected.Count > 0 {
 				m.Protected = &r.Protected
 			}
-		case !isPastDrain(m), m.HostGone(), drainSucceeded(machine):
+		case !isPastDrain(m), m.HostGone().IsYes(), drainSucceeded(machine):
 		case w.session != nil:
 			m.Protected = &model.ProtectedPods{Unknown: true}
 			rules, _ := drainrule.For(ctx, o.Live, s.Cluster, machine) // without the rules, more pods count

@@ -31,9 +31,9 @@ func Recheck(observed model.Observation) time.Duration {
 
 // hasEvidence reports whether a current state can prove a failure if it lasts.
 func hasEvidence(observed *model.Observation) bool {
-	mayFail := func(m model.Machine) bool { return observed.Unreachable(&m) || isInDoubt(observed, &m) }
+	mayFail := func(m model.Machine) bool { return observed.Unreachable(&m).IsYes() || isInDoubt(observed, &m) }
 	isUnmatched := func(m model.Member) bool { return m.Machine == "" }
-	return slices.ContainsFunc(observed.Machines, mayFail) || slices.ContainsFunc(observed.Etcd.Members.Value, isUnmatched)
+	return slices.ContainsFunc(observed.Machines, mayFail) || slices.ContainsFunc(observed.Etcd.Members.Value, isUnmatched) || len(observed.UnmatchedNodes) > 0
 }
 
 // isInDoubt reports whether a server is unhealthy, or its member is unreachable, which IsUnhealthy leaves out. The first
@@ -57,9 +57,10 @@ func (o *Observer) durations(s *scope.Scope, observed *model.Observation, health
 		t.measureServer(s, observed, &observed.Machines[i])
 	}
 	for i := range observed.Etcd.Members.Value {
-		if m := &observed.Etcd.Members.Value[i]; m.Machine == "" {
-			m.UnmatchedFor = t.uninterrupted(fmt.Sprintf("unmatched %x", m.ID))
-		}
+		t.measureMember(observed, &observed.Etcd.Members.Value[i])
+	}
+	for i, node := range observed.UnmatchedNodes {
+		observed.UnmatchedNodes[i].For = t.uninterrupted("unmatched Node " + node.Name)
 	}
 	if r := observed.Restore; r != nil && r.OnHost && !observed.WorkloadObserved() {
 		r.WithoutAPIFor = t.uninterrupted("restore without API " + r.Name)
@@ -90,17 +91,33 @@ func (o *Observer) durations(s *scope.Scope, observed *model.Observation, health
 	}
 }
 
+// measureMember sets the durations of an etcd member. For the mirror pods, see isInDoubt.
+func (t timers) measureMember(observed *model.Observation, m *model.Member) {
+	if m.Machine == "" {
+		m.UnmatchedFor = t.uninterrupted(fmt.Sprintf("unmatched %x", m.ID))
+	}
+	if !m.Responds().IsUnread() {
+		return
+	}
+	if server, _ := observed.MachineByName(m.Machine); server.MirrorRefusal == "" {
+		m.SilentFor = t.uninterrupted(fmt.Sprintf("silent %x %t", m.ID, server.KubeletReports().IsYes()))
+	}
+}
+
 // measureServer sets the durations of a Machine, its Node and its change in place.
 func (t timers) measureServer(s *scope.Scope, observed *model.Observation, m *model.Machine) {
 	m.SeenFor = t.age("Machine " + m.UID)
-	if observed.Unreachable(m) {
+	if observed.Unreachable(m).IsYes() {
 		// If the kubelet reported in the meantime, ReadySince differs and the duration starts again.
 		m.UnreachableFor = t.uninterrupted(fmt.Sprintf("unreachable %s %d", m.UID, m.Node.Value.ReadySince.Unix()))
 	}
 	if isInDoubt(observed, m) {
 		// A host that is back after a reboot begins with zero.
 		member, _ := observed.MemberOf(m.Name)
-		m.UnhealthyFor = t.uninterrupted(fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && observed.Unreachable(m)))
+		m.UnhealthyFor = t.uninterrupted(fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && observed.Unreachable(m).IsYes()))
+	}
+	if m.NodeIsUnread() && !observed.ControlPlane.HasMembers() { // with members, Drover waits for their list
+		m.UnreadFor = t.age("unread " + m.UID)
 	}
 	if m.Node.Value.Excluded {
 		m.Node.Value.ExcludedFor = t.uninterrupted("excluded " + m.UID)

@@ -54,7 +54,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 		Reverts:             compared.Reverts,
 		OutdatedAt:          desired.OutdatedAt(s.ControlPlane, m, s.Configs[m.Name], o.Now()),
 		InfrastructureReady: ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false),
-		InfrastructureGone:  goneFact(infra, hasInfra, o.Now()),
+		InfrastructureGone:  goneFact(m, infra, hasInfra, o.Now()),
 	}
 	if node := membership.NodeOf(m, w.nodes); node != nil {
 		setNode(&out, m, node)
@@ -116,15 +116,24 @@ func isIrreversible(s *scope.Scope, release string) bool {
 // goneFact reports whether the host is deleted, which is known only if the
 // infrastructure machine does not exist. While the infrastructure machine
 // exists, the host may be running.
-func goneFact(e scope.External, looked bool, at time.Time) model.Fact[bool] {
+func goneFact(m *clusterv1.Machine, e scope.External, looked bool, at time.Time) model.Fact[bool] {
 	switch {
 	case !looked:
 		return model.Unknown[bool]("the Machine has no infrastructureRef", at)
 	case e.Err != nil:
 		return model.Unknown[bool](e.Err.Error(), at)
+	case e.Missing && hasLostStatus(m):
+		return model.Unknown[bool](e.String()+" has not been restored with the Machine", at)
 	default:
 		return model.Known(e.Missing, at)
 	}
+}
+
+// hasLostStatus reports whether a Machine that stays has a host, and has never seen its infrastructure machine in this
+// management cluster. A backup brings the objects back one kind after the other.
+func hasLostStatus(m *clusterv1.Machine) bool {
+	wasSeen := ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false)
+	return m.Spec.ProviderID != "" && !wasSeen && m.DeletionTimestamp.IsZero()
 }
 
 func hooks(m *clusterv1.Machine, out *model.Machine) {

@@ -67,7 +67,7 @@ func TestHealthyControlPlane(t *testing.T) {
 	g.Expect(observed.Machines).To(HaveLen(3))
 	for _, m := range observed.Machines {
 		g.Expect(m.UpToDate()).To(BeTrue(), "%v", m.Outdated)
-		g.Expect(m.NodeReady()).To(BeTrue())
+		g.Expect(m.NodeReady().IsYes()).To(BeTrue())
 		g.Expect(m.PreDrainHook && m.PreTerminateHook).To(BeTrue())
 		g.Expect(m.InfrastructureGone).To(And(HaveField("Known", true), HaveField("Value", false)))
 		g.Expect(m.Components).To(HaveLen(4))

@@ -124,6 +124,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	findNewNodes(ctx, s, w, &observed)
 	findInherited(s, w, &observed)
 	observed.PreviousNodes = o.previousNodes(ctx, s, w)
+	observed.Backup = o.backup(ctx, s, w)
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
 	observed.Cluster.EndpointOutage = w.outage
 	observed.Cluster.Refusal = w.refusal
@@ -132,6 +133,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	findForgotten(&observed, w)
 	explainHosts(s, w, &observed)
 	findDrift(s, w, &observed)
+	observed.UnmatchedNodes = unmatchedNodes(s, w, &observed)
 	o.findLeaderless(ctx, s, &observed)
 	observed.Restore = o.restores().Observe(ctx, s, w.nodes)
 	observed.Rotation = o.rotation(ctx, s)

@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/management/nodeowner"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
@@ -60,14 +61,7 @@ func wasDrainedForAnother(node *corev1.Node, m *model.Machine) bool {
 // previousNodes returns the Nodes of servers whose Machines are gone, sorted by name. A Node that never had a Machine
 // belongs to a server that a user runs.
 func (o *Observer) previousNodes(ctx context.Context, s *scope.Scope, w workloadView) []model.PreviousNode {
-	unclaimed := maps.Clone(w.nodes)
-	for _, m := range slices.Concat(s.Machines.UnsortedList(), s.Foreign.UnsortedList()) {
-		for _, node := range []*corev1.Node{membership.NodeOf(m, w.nodes), membership.NodeOfMember(m, w.nodes)} {
-			if node != nil {
-				delete(unclaimed, node.Name)
-			}
-		}
-	}
+	unclaimed := unclaimedNodes(s, w)
 	var out []model.PreviousNode
 	for _, name := range slices.Sorted(maps.Keys(unclaimed)) {
 		if previous, ok := o.previousNode(ctx, s, unclaimed[name]); ok {
@@ -95,4 +89,38 @@ func (o *Observer) previousNode(ctx context.Context, s *scope.Scope, node *corev
 	// No other Machine gets a name or a provider ID that is derived from the name of this Machine.
 	isUnique := strings.Contains(node.Name, out.Machine) && strings.Contains(node.Spec.ProviderID, out.Machine)
 	return out, !out.Deleting || !isUnique
+}
+
+// unclaimedNodes returns the Nodes of servers that no control-plane Machine of the Cluster has.
+func unclaimedNodes(s *scope.Scope, w workloadView) map[string]*corev1.Node {
+	unclaimed := maps.Clone(w.nodes)
+	for _, m := range slices.Concat(s.Machines.UnsortedList(), s.Foreign.UnsortedList()) {
+		for _, node := range []*corev1.Node{membership.NodeOf(m, w.nodes), membership.NodeOfMember(m, w.nodes)} {
+			if node != nil {
+				delete(unclaimed, node.Name)
+			}
+		}
+	}
+	return unclaimed
+}
+
+// unmatchedNodes returns the servers without a Machine where no member list shows them.
+func unmatchedNodes(s *scope.Scope, w workloadView, observed *model.Observation) []model.UnmatchedNode {
+	if observed.Etcd.Members.Known {
+		return nil
+	}
+	unclaimed := unclaimedNodes(s, w)
+	for _, m := range observed.Machines {
+		delete(unclaimed, m.Drift.Twin)
+	}
+	var out []model.UnmatchedNode
+	for _, name := range slices.Sorted(maps.Keys(unclaimed)) {
+		node := unclaimed[name]
+		runs := readyOf(node) != model.ConditionUnknown && node.DeletionTimestamp.IsZero()
+		// A Node keeps the labels of a server when a worker takes it.
+		if runs && !workload.IsAgent(node) && s.Machines[nodeowner.Last(node)] == nil {
+			out = append(out, model.UnmatchedNode{Name: name, Machine: nodeowner.Of(node)})
+		}
+	}
+	return out
 }

@@ -182,7 +182,10 @@ func addProgress(g *workers.Group, machines []clusterv1.Machine, awaitsWindow bo
 	out.Wait = model.WorkerWait{Message: cmp.Or(quoted(g.ScalingUp), "Cluster API changes the workers; if nothing happens, read the events of the group")}
 	var waits []model.WorkerWait
 	for i := range machines {
-		if w := stepOfWorker(&machines[i], awaitsWindow); g.Has(&machines[i]) && w.Message != "" {
+		if !g.Has(&machines[i]) {
+			continue
+		}
+		if w := stepOfWorker(&machines[i], awaitsWindow); w.Message != "" {
 			w.Message = "Machine " + w.Machine + ": " + quoted(w.Message)
 			waits = append(waits, w)
 		}

@@ -217,7 +217,7 @@ func (r reporter) departureRank(machine string) int {
 
 // accepts reports whether a server stays and is known to accept new nodes.
 func (r reporter) accepts(m model.Machine) bool {
-	if !r.mayAccept(m) || m.Deleting || !m.NodeReady() {
+	if !r.mayAccept(m) || m.Deleting || !m.NodeReady().IsYes() {
 		return false
 	}
 	if !r.Observation.ControlPlane.HasMembers() {
@@ -229,7 +229,7 @@ func (r reporter) accepts(m model.Machine) bool {
 
 // mayAccept reports whether a server runs, and no known fact prevents a join.
 func (r reporter) mayAccept(m model.Machine) bool {
-	if !m.Node.Value.Exists || r.Observation.Unreachable(&m) || m.HostGone() {
+	if !m.Node.Value.Exists || r.Observation.Unreachable(&m).IsYes() || m.HostGone().IsYes() {
 		return false
 	}
 	api := m.Components["kube-apiserver"]

@@ -111,7 +111,7 @@ func (r reporter) unhealthy(others []metav1.Condition) string {
 		}
 	}
 	// The conditions of a Machine follow its Node later.
-	notReady := func(m model.Machine) bool { return m.Node.Known && r.Observation.IsNotReady(&m) }
+	notReady := func(m model.Machine) bool { return m.Node.Known && r.Observation.IsNotReady(&m).IsYes() }
 	if i := slices.IndexFunc(r.Observation.Machines, notReady); i >= 0 {
 		return fmt.Sprintf("The Node of Machine %s is not Ready", r.Observation.Machines[i].Name)
 	}

@@ -112,14 +112,14 @@ func sample(s *scope.Scope, o Outcome) wave.Sample {
 	out := wave.Sample{
 		Running: running, Watched: observed.Watched, HealthyFor: observed.HealthyFor, Restarts: observed.Restarts, LastRestart: observed.LastRestart,
 		Rests: slices.Contains(lastingWaits, o.Decision.Rule), NeedsOperator: o.Problem != "" && o.Decision.Rule != plan.HoldRollout,
-		HasBegun: desired.HasSlot(s.ControlPlane), IsStep: isStep(s),
+		HasChecks: len(s.ControlPlane.Spec.Rollout.HealthChecks) > 0, HasBegun: desired.HasSlot(s.ControlPlane), IsStep: isStep(s),
 		Waits:    observed.ControlPlane.Slot == model.SlotQueued || observed.ControlPlane.Slot == model.SlotOffered,
 		Complete: runsSpec && !desired.HasSlot(s.ControlPlane) && !observed.Workers.AreFollowing(),
 	}
 	if lagging := observed.LaggingGroups(); len(lagging) > 0 {
 		out.WorkersLag = lagging[0].Wait.Message
 	}
-	hasProblem := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return observed.IsUnhealthy(&m) || observed.Unreachable(&m) })
+	hasProblem := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return observed.IsUnhealthy(&m) || observed.Unreachable(&m).IsYes() })
 	why := plan.Unhealthy(*observed)
 	switch {
 	case observed.ControlPlane.Initialized && !observed.WorkloadObserved():

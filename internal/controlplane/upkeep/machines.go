@@ -24,7 +24,7 @@ import (
 func (u *Upkeep) machines(ctx context.Context, s *scope.Scope) error {
 	return each(unpaused(s), "Machine", func(name string) error {
 		m := s.Machines[name]
-		if !m.DeletionTimestamp.IsZero() {
+		if !m.DeletionTimestamp.IsZero() || s.LacksOwner(m) {
 			return nil
 		}
 		m, err := u.ownMachine(ctx, s, m)

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -51,6 +52,9 @@ func (u *Upkeep) own(ctx context.Context, key client.ObjectKey, owner metav1.Own
 	if madeByProvider(secret, owner) {
 		owned := secret.DeepCopy()
 		owned.OwnerReferences = withController(secret.OwnerReferences, owner)
+		if secret.Type != secrets.Type {
+			metav1.SetMetaDataAnnotation(&owned.ObjectMeta, controlplanev1.ManagedSecretAnnotation, "")
+		}
 		// With OwnerReferencesPermissionEnforcement, a new owner needs the permission to delete Secrets. A Secret without
 		// owners then counts as a user's. A wrong owner is reported, because the garbage collector acts on it.
 		if err := u.patchMetadata(ctx, secret, owned); !apierrors.IsForbidden(err) || len(secret.OwnerReferences) > 0 {
@@ -77,11 +81,16 @@ func (u *Upkeep) patchMetadata(ctx context.Context, secret, updated *corev1.Secr
 // type of the Secret decides or, because another provider's kubeconfig has the
 // default type, its controller.
 func madeByProvider(secret *corev1.Secret, owner metav1.OwnerReference) bool {
-	if secret.Type == secrets.Type {
-		return true
-	}
 	controller := metav1.GetControllerOf(secret)
-	return controller != nil && (sameObject(*controller, owner) || isConfig(*controller))
+	if controller == nil || secret.Type == secrets.Type {
+		return hasMarkOfProvider(secret)
+	}
+	return sameObject(*controller, owner) || isConfig(*controller)
+}
+
+// hasMarkOfProvider is madeByProvider for a Secret that may have lost its owner.
+func hasMarkOfProvider(secret *corev1.Secret) bool {
+	return secret.Type == secrets.Type || metav1.HasAnnotation(secret.ObjectMeta, controlplanev1.ManagedSecretAnnotation)
 }
 
 // movable returns the labels of a user's Secret with the label for clusterctl
@@ -148,7 +157,7 @@ func groupOf(ref metav1.OwnerReference) string {
 func isManaged(secret *corev1.Secret, s *scope.Scope) bool {
 	controller := metav1.GetControllerOf(secret)
 	if controller == nil {
-		return secret.Type == secrets.Type
+		return hasMarkOfProvider(secret)
 	}
 	return sameObject(*controller, desired.Controller(s.ControlPlane))
 }

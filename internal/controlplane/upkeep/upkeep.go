@@ -90,7 +90,9 @@ type step struct {
 	// always means that the step also runs while the control plane is being
 	// deleted.
 	always bool
-	run    func(*Upkeep, context.Context, *scope.Scope) error
+	// changesCluster means that the step writes the spec to the workload cluster, which a backup may have outdated.
+	changesCluster bool
+	run            func(*Upkeep, context.Context, *scope.Scope) error
 }
 
 // steps returns the steps in the order that is best for the first run: the
@@ -98,6 +100,7 @@ type step struct {
 func steps() []step {
 	return []step{
 		{does: "restore the records of the control plane", run: (*Upkeep).records},
+		{does: "adopt the Machines and Secrets of a backup", run: (*Upkeep).adopt},
 		{does: "record which hosts count as rebooted", run: (*Upkeep).assumedReboots},
 		{does: "create the CAs and join tokens", run: (*Upkeep).identity},
 		{does: "read the CAs of etcd from the servers", run: (*Upkeep).provideEtcdAccess},
@@ -113,9 +116,9 @@ func steps() []step {
 		{does: "update the timeouts of Machines that are being deleted", always: true, run: (*Upkeep).timeouts},
 		{does: "update the metadata of infrastructure machines", run: (*Upkeep).infrastructure},
 		{does: "update the metadata of RKE2Configs", run: (*Upkeep).configs},
-		{does: "update the annotations of Nodes", run: (*Upkeep).nodes},
+		{does: "update the annotations of Nodes", changesCluster: true, run: (*Upkeep).nodes},
 		{does: "record when the servers' certificates expire", run: (*Upkeep).certificates},
-		{does: "update the settings of etcd snapshots", run: (*Upkeep).snapshots},
+		{does: "update the settings of etcd snapshots", changesCluster: true, run: (*Upkeep).snapshots},
 		{does: "record when the workers' certificates expire", run: (*Upkeep).workerCertificates},
 	}
 }
@@ -127,7 +130,7 @@ func (u *Upkeep) Run(ctx context.Context, s *scope.Scope) []Problem {
 	deleting := !s.ControlPlane.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero()
 	var problems []Problem
 	for _, step := range steps() {
-		if deleting && !step.always {
+		if (deleting && !step.always) || (step.changesCluster && s.IsFromBackup()) {
 			continue
 		}
 		paused, err := s.PausedMeanwhile(ctx, u.Client)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -60,4 +61,9 @@ func (k Kind) SecretName(operation string) string { return operation + "-" + kin
 // IsRecord reports whether a Secret may contain a record.
 func IsRecord(secret client.Object) bool {
 	return slices.ContainsFunc(Kinds(), func(k Kind) bool { return strings.HasSuffix(secret.GetName(), k.SecretName("")) })
+}
+
+// HasRecord reports whether a Secret has the name and the key of a record.
+func HasRecord(secret *corev1.Secret) bool {
+	return IsRecord(secret) && len(secret.Data[recordKey]) > 0
 }

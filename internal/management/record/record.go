@@ -177,6 +177,11 @@ func (r *Record) valid() bool {
 	return r.Phase != Requested || r.Copy != ""
 }
 
+// LacksOwner reports whether the Secret of a record has lost its owner. r may be nil.
+func (r *Record) LacksOwner() bool {
+	return r != nil && r.secret != nil && len(r.secret.OwnerReferences) == 0
+}
+
 // InProgress reports whether the phase is Verified or Started.
 func (r *Record) InProgress() bool { return r.Phase == Verified || r.Phase == Started }
 

@@ -43,7 +43,7 @@ func ControlPlaneOf(cluster *clusterv1.Cluster) (client.ObjectKey, bool) {
 type Scope struct {
 	ControlPlane *controlplanev1.RKE2ControlPlane
 	Cluster      *clusterv1.Cluster
-	// Machines are the control-plane Machines that the control plane controls.
+	// Machines are the control-plane Machines that the control plane controls, or adopts again.
 	Machines collections.Machines
 	// Foreign are control-plane Machines of the Cluster that the control plane does
 	// not control. Drover does not change them.
@@ -126,7 +126,7 @@ func (s *Scope) Subject() record.Subject {
 }
 
 // Machines lists the control-plane Machines of a cluster, split into the
-// Machines that the control plane controls and all others.
+// Machines of the control plane and all others.
 func Machines(ctx context.Context, r client.Reader, cp *controlplanev1.RKE2ControlPlane, cluster string) (owned, foreign collections.Machines, err error) {
 	list := &clusterv1.MachineList{}
 	err = r.List(ctx, list, client.InNamespace(cp.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: cluster}, client.HasLabels{clusterv1.MachineControlPlaneLabel})
@@ -134,7 +134,7 @@ func Machines(ctx context.Context, r client.Reader, cp *controlplanev1.RKE2Contr
 		return nil, nil, fmt.Errorf("failed to list control-plane Machines of cluster %s/%s: %w", cp.Namespace, cluster, err)
 	}
 	all := collections.FromMachineList(list)
-	owned = all.Filter(collections.OwnedMachines(cp, ControlPlaneKind))
+	owned = all.Filter(collections.Or(collections.OwnedMachines(cp, ControlPlaneKind), hasLostOwner(cp)))
 	return owned, all.Difference(owned), nil
 }
 

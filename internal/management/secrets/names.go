@@ -99,3 +99,11 @@ func KeptToken(hash string) string { return "rke2-token-" + hash }
 func CAName(cluster string, purpose Purpose) string {
 	return cluster + "-" + string(purpose)
 }
+
+// The Secrets of a Machine have the name of the Machine and one of these suffixes.
+const (
+	// NewStateSuffix is for the state that a change in place brings to the host.
+	NewStateSuffix = "-in-place"
+	// HostStateSuffix is for the state that the host of a worker has.
+	HostStateSuffix = "-host-state"
+)

@@ -108,7 +108,7 @@ func starts(s model.Observation, b model.Blocker) bool {
 // any more.
 func neverJoins(s model.Observation, m model.Machine) bool {
 	switch {
-	case m.Deleting, !m.HostGone() && s.Now.Sub(m.Created) < model.JoinTime:
+	case m.Deleting, !m.HostGone().IsYes() && s.Now.Sub(m.Created) < model.JoinTime:
 		return false
 	case m.NodeName == "":
 		return true

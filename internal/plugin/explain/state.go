@@ -187,7 +187,7 @@ func componentsOf(s model.Observation, m model.Machine) []string {
 		return []string{"Node " + m.NodeName + " of Machine " + m.Name + " no longer exists"}
 	}
 	var out []string
-	if !m.NodeReady() {
+	if !m.NodeReady().IsYes() {
 		out = append(out, "Node "+m.NodeName+" of Machine "+m.Name+" is not Ready"+since(m.Node.Value.ReadySince, s.Now))
 	}
 	if m.Drift.Disrupts() {

@@ -262,7 +262,7 @@ func (f *forecaster) complete(m *model.Machine) {
 		return
 	}
 	for name, c := range was.Components {
-		if c.Known && !c.Value && m.NodeReady() {
+		if c.Known && !c.Value && m.NodeReady().IsYes() {
 			if m.Components == nil {
 				m.Components = map[string]model.Fact[bool]{}
 			}

@@ -113,7 +113,7 @@ func estimateDurations(sc *scope.Scope, s *model.Observation) {
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		m.SeenFor = s.Now.Sub(m.Created)
-		if s.Unreachable(m) && m.Node.Known {
+		if s.Unreachable(m).IsYes() && m.Node.Known {
 			m.UnreachableFor = s.Now.Sub(m.Node.Value.ReadySince)
 		}
 		if r, recorded := restart.RecordOf(sc.Machines[m.Name]); recorded && m.Change != nil && !r.Since.IsZero() {

@@ -62,7 +62,7 @@ func asAssumed(s model.Observation) model.Observation {
 	s.Machines = slices.Clone(s.Machines)
 	for i := range s.Machines {
 		switch m := &s.Machines[i]; {
-		case !m.Node.Known || !s.Unreachable(m):
+		case !m.Node.Known || !s.Unreachable(m).IsYes():
 		case m.Node.Value.Exists:
 			m.UnreachableFor = s.Now.Sub(m.Node.Value.ReadySince)
 		default:

@@ -18,13 +18,14 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
 // The Secret with the state of a host belongs to the Machine, so the Secret is moved and deleted with the Machine. An
 // annotation would be too small for the files of a config.
 const (
-	hostSuffix = "-host-state"
+	hostSuffix = secrets.HostStateSuffix
 	hostKey    = "record"
 )
 

@@ -53,7 +53,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if !out.done {
 		return false, ""
 	}
-	out.breach = cmp.Or(out.breach, before.scheduleBreach(c.Verb, on), before.upgradeBreach(c, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on),
+	out.breach = cmp.Or(before.accountBreach(c), out.breach, before.scheduleBreach(c.Verb, on), before.upgradeBreach(c, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on),
 		before.inheritanceBreach(c, on))
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
@@ -106,6 +106,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome { //nolint:funlen // one 
 		return w.dropHooks(on)
 	case PrepareWorker:
 		return w.prepareWorker(c.Purpose)
+	case ConfirmBackup:
+		return w.confirmBackup()
 	case UpgradeWorkers:
 		return w.upgradeWorkers()
 	case DeleteNode:

@@ -18,16 +18,17 @@ var waysOut = [...]struct {
 	{step: UserRepairsWorker, remedy: model.RemedyRepairWorker},
 	{step: UserDeletesCalled, remedy: model.RemedyDeleteMachine, rule: plan.ChangeSharedSecretAlone},
 	{step: UserDeletesInherited, remedy: model.RemedyDeleteMachine},
+	{step: UserAcceptsBackup, remedy: model.RemedyCorrectBlocker, rule: plan.CompareBackupWithCluster},
 }
 
 // Advice is a set of things that Drover asks an operator to do.
 type Advice [len(waysOut)]bool
 
-// Add adds what the waits of a decision ask an operator to do about a rotation or an inherited Node.
+// Add adds what the waits of a decision ask an operator to do about a rotation, an inherited Node or a backup.
 func (a *Advice) Add(d *model.Decision, v *View) {
 	for _, w := range d.Waits {
 		for i, way := range waysOut {
-			applies := v.Rotation.Subject != NoSubject || way.step == UserDeletesInherited
+			applies := v.Rotation.Subject != NoSubject || way.step == UserDeletesInherited || way.step == UserAcceptsBackup
 			ruleMatches := way.rule == "" || way.rule == w.Rule
 			asksOperator := applies && w.NeedsOperator && ruleMatches
 			if asksOperator && w.Offers(way.remedy) {

@@ -48,6 +48,8 @@ func (w *World) Apply(st Step) { //nolint:funlen // a table
 		s.Marked = false
 	case ForeignHookRemoved:
 		s.ForeignHook = false
+	case UserRestoresMachine, UserAcceptsBackup, MachineLosesOwner, BackupRestored, OlderBackupRestored:
+		w.applyBackup(st.Kind, s)
 	case MachineUnpaused:
 		s.Paused = false
 	case HooksRestored:

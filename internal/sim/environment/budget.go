@@ -92,6 +92,8 @@ const (
 	RotationCancel
 	// NodeLeftBehind: a Node outlives its Machine, and the next server may get the same host.
 	NodeLeftBehind
+	// OwnerLoss: a Machine loses its owner, or the management cluster is restored from a backup that may lack a Machine.
+	OwnerLoss
 	NumFaults
 )
 

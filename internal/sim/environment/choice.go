@@ -49,6 +49,7 @@ const (
 	DeleteNode
 	PrepareWorker
 	UpgradeWorkers
+	ConfirmBackup
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -137,6 +138,8 @@ func InstructionOf(a model.Action) Instruction { //nolint:funlen // a table
 		return Instruction{Choice: Choice{Verb: PrepareChange, Purpose: recorded(a.Purpose), OnlyRenews: a.Purpose == model.ForRenewal}, machine: a.Machine}
 	case model.PrepareWorker:
 		return Instruction{Choice: Choice{Verb: PrepareWorker, Purpose: a.Purpose}}
+	case model.ConfirmBackup:
+		return Instruction{Choice: Choice{Verb: ConfirmBackup}}
 	case model.UpgradeWorkers:
 		return Instruction{Choice: Choice{Verb: UpgradeWorkers}}
 	case model.AnnounceRestart:

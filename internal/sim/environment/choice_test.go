@@ -32,6 +32,7 @@ func isCarriedOut(c Choice) bool {
 		func(w *World) { w.Servers[0].PreDrainHook = false },
 		func(w *World) { w.WholeDeleted = true },
 		func(w *World) { w.Placeholder = true },
+		func(w *World) { w.FromBackup = true },
 		func(w *World) { w.PreviousNode = PreviousNodeSilent },
 		func(w *World) { w.Operation = Operation{Kind: Restore, PreviousNodes: true} },
 	} {

@@ -161,6 +161,10 @@ var faults = [NumFaults]struct {
 		name: "rotation-cancels", steps: []Kind{UserDeletesRotation}, partOf: new(RestoreCancel),
 		usage: "Maximum number of rotations that a user cancels before the start, in addition to --restore-cancels",
 	},
+	OwnerLoss: {
+		name: "owner-losses", steps: []Kind{MachineLosesOwner, BackupRestored, OlderBackupRestored},
+		usage: "Maximum number of Machines that lose their owner, and of restores of the management cluster",
+	},
 	NodeLeftBehind: {
 		name: "nodes-left-behind", steps: []Kind{NodeOutlivesMachine},
 		usage: "Maximum number of Nodes that outlive their Machine, and that a new server may inherit",

@@ -243,14 +243,17 @@ func (w *World) AtGoal() bool {
 	}
 	requestPending := w.Operation.active() || w.Rotation.Subject != NoSubject || w.VersionLowered || w.Worker != NoWorkerDue
 	cleanupPending := w.Placeholder || w.Schedule.SlotTaken || w.PreviousNode != NoPreviousNode
+	if w.FromBackup || w.hasUnclaimed() {
+		return false
+	}
 	if n != int(w.Replicas) || requestPending || cleanupPending {
 		return false
 	}
 	return w.External || w.Leader() >= 0
 }
 
-// DecisionBreach checks the invariants that concern a decision alone: I6, I10
-// and I43.
+// DecisionBreach checks the invariants that concern a decision alone: I6, I10,
+// I43 and I46.
 func DecisionBreach(d *model.Decision, v *View) string {
 	for _, w := range d.Waits {
 		if w.Rule == "" || w.Message == "" || len(w.Blockers) == 0 {
@@ -267,7 +270,7 @@ func DecisionBreach(d *model.Decision, v *View) string {
 	if membersUnknown && needsQuorum && needsMembers(d.Action) {
 		return "I6: etcd's members are unknown, but Drover would " + d.Action.Describe()
 	}
-	return v.renewalBreach(d)
+	return cmp.Or(v.adviceBreach(d), v.renewalBreach(d))
 }
 
 // needsMembers reports whether an action depends on etcd's member list.

@@ -17,6 +17,7 @@ var widths = map[reflect.Type]int{
 	reflect.TypeFor[bool]():                 1,
 	reflect.TypeFor[uint8]():                8,
 	reflect.TypeFor[CallProgress]():         3,
+	reflect.TypeFor[Claim]():                2,
 	reflect.TypeFor[Defect]():               3,
 	reflect.TypeFor[Exclusion]():            2,
 	reflect.TypeFor[PreviousNode]():         2,

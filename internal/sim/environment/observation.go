@@ -20,6 +20,8 @@ const (
 	loadBalancerSettle = 5 * time.Second
 )
 
+const unreadWorkload = "the workload cluster could not be read"
+
 // Names identify the servers of a View, by their index. The planner breaks ties
 // by age, name and member ID only.
 type Names struct {
@@ -64,7 +66,7 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	e.members = e.members[:0]
 	order := v.indices(make([]int, 0, MaxServers))
 	for _, i := range inOrder(order, &n.Age) {
-		if v.Servers[i].Machine != NoMachine {
+		if v.Servers[i].Machine != NoMachine && v.Servers[i].Claim == Owned {
 			e.machines = append(e.machines, model.Machine{})
 			v.machine(&e.machines[len(e.machines)-1], i, n, e.namesOf(n.Machine[i]).node)
 		}
@@ -81,6 +83,7 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	if !v.WorkloadUnknown {
 		s.PreviousNodes = previousNodes[v.PreviousNode]
 	}
+	v.addUnclaimed(&s, n, func(machine string) string { return e.namesOf(machine).node })
 	v.addHealth(&s)
 	v.endpoint(&s.Cluster, n)
 	if v.EtcdUnknown {
@@ -188,6 +191,7 @@ var (
 	versionPart     = []model.Part{model.PartVersion}
 	failedCheck     = &model.RemediationRequest{Since: Now, Why: "Node not Ready"}
 	failedScheduler = map[string]model.Fact[bool]{"kube-scheduler": {Known: true, Reason: "the pod is not ready", At: Now}}
+	unreadPods      = map[string]model.Fact[bool]{"kube-apiserver": {Reason: unreadWorkload, At: Now}, "kube-scheduler": {Reason: unreadWorkload, At: Now}}
 	foreignHook     = []model.Hook{{Name: "backup", Owner: "example"}}
 	address         = []string{"192.0.2.10"}
 	peer            = []string{"https://192.0.2.10:2380"}
@@ -226,9 +230,15 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 	if s.ComponentFailed && s.NodeRef && !v.WorkloadUnknown {
 		m.Components = failedScheduler
 	}
+	if v.PodsUnknown && s.NodeRef {
+		m.Components = unreadPods
+	}
 	kubeletFailsInRotation := v.Rotation.Started && s.Node == Unknown && s.Response == Responds
 	if s.ComponentFailed || s.Superseded || kubeletFailsInRotation {
 		m.UnhealthyFor = longAgo
+	}
+	if v.WorkloadUnknown && !v.ReadFailsOnce {
+		m.UnreadFor = longAgo
 	}
 	if s.Marked {
 		m.Unhealthy = failedCheck
@@ -262,7 +272,7 @@ func (v *View) node(s *Server, m *model.Machine, name string) {
 		m.Node = model.Unknown[model.Node]("no Node is known for the Machine yet", Now)
 		return
 	case v.WorkloadUnknown:
-		m.Node = model.Unknown[model.Node]("the workload cluster could not be read", Now)
+		m.Node = model.Unknown[model.Node](unreadWorkload, Now)
 		return
 	}
 	m.Node = model.Known(model.Node{
@@ -289,6 +299,9 @@ func (v *View) member(i int, n *Names, name string) model.Member {
 		m.Answers = model.Known(false, Now)
 	default:
 		m.Answers = model.Unknown[bool]("no answer", Now)
+		if (s.Superseded || s.UnreachableLong) && !v.ReadFailsOnce {
+			m.SilentFor = longAgo
+		}
 	}
 	m.HostDeletionPending = s.hostDeletionPending()
 	m.HostDeletionPending = m.HostDeletionPending && s.matched()

@@ -85,6 +85,9 @@ func (v *View) renewalBreach(d *model.Decision) string {
 // allowsRenewal reports whether nothing speaks against the restart itself.
 func (v *View) allowsRenewal() bool {
 	isStopped := v.Paused || v.Held || v.Schedule.WindowClosed
+	if v.FromBackup || v.hasServer(func(s VisibleServer) bool { return s.Claim != Owned }) {
+		return false // a restart needs to know all servers
+	}
 	hasOperation := v.WholeDeleted || v.Operation != (Operation{}) || v.Rotation.Subject != NoSubject
 	keepsQuorum := v.InPlace != Never && v.Replicas != 2 && !v.Inaccessible
 	if isStopped || hasOperation || !keepsQuorum || !v.steady() {

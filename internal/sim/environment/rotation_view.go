@@ -58,7 +58,6 @@ func (v *View) rotation(n *Names) *model.Rotation {
 		Name: "yearly", What: subjects[r.Subject].what, Step: rotationSteps[r.Step], Calls: subjects[r.Subject].calls, Round: int(r.Round),
 		Started: r.Started, OutageAccepted: r.OutageAccepted, Snapshot: r.Snapshot.observation(), Possible: model.Known(true, Now),
 	}
-	const unread = "the workload cluster could not be read"
 	switch {
 	case r.Impossible && r.active():
 		out.Possible = model.Known(false, Now)
@@ -69,11 +68,11 @@ func (v *View) rotation(n *Names) *model.Rotation {
 		out.Refusal = "Secrets are not encrypted"
 	case r.Step == StepPending && v.WorkloadUnknown:
 		out.Calls = nil
-		out.Possible = model.Unknown[bool](unread, Now)
+		out.Possible = model.Unknown[bool](unreadWorkload, Now)
 	case r.Step == StepCall:
 		out.Attempt = v.attempt(n)
 	case r.Step == StepWorkers && v.WorkloadUnknown:
-		out.Workers = model.Unknown[model.RotatingWorkers](unread, Now)
+		out.Workers = model.Unknown[model.RotatingWorkers](unreadWorkload, Now)
 	case r.Step == StepWorkers:
 		out.Workers = model.Known(r.workers(), Now)
 	}

@@ -7,6 +7,7 @@ import "github.com/drover-project/drover/internal/model"
 // remains.
 type Server struct {
 	Machine MachineState
+	Claim   Claim
 	Phase   Phase
 	Host    HostState
 	Node    NodeState
@@ -246,7 +247,7 @@ func (s *Server) released() bool { return s.Phase == WaitingForPreTerminate && !
 // as soon as the member has started, and before that by an address that the
 // infrastructure provider reports.
 func (s *Server) matched() bool {
-	return s.Machine != NoMachine && (s.Member != Unstarted || s.Provisioned)
+	return s.Machine != NoMachine && s.Claim == Owned && (s.Member != Unstarted || s.Provisioned)
 }
 
 // nodeTerminating reports whether the Node is deleted and still exists.

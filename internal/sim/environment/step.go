@@ -59,6 +59,9 @@ const (
 	ForeignHookRemoved
 	PauseEnds
 	MachineUnpaused
+	// A user follows the advice about a server without a Machine, or about a backup.
+	UserRestoresMachine
+	UserAcceptsBackup
 	// Drover's upkeep restores the hooks, independent of the planner.
 	HooksRestored
 	// A restore: Drover verifies the data, the user gives each confirmation, and the bucket
@@ -135,6 +138,9 @@ const (
 	HostStartsEarly
 	KubeletRestarts
 	MachinePaused
+	MachineLosesOwner
+	BackupRestored
+	OlderBackupRestored
 	UserPauses
 	UserDeletes
 	UserScalesUp
@@ -298,7 +304,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 		out = add(out, PlaceholderExpires, -1)
 	}
 	out = r.scheduleSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
-	return r.rotationSteps(endpointSteps(previousNodeSteps(out, w), w), w)
+	return r.rotationSteps(endpointSteps(previousNodeSteps(backupSteps(out, w), w), w), w)
 }
 
 // add appends a step.

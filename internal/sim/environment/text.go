@@ -11,7 +11,7 @@ func (s Sources) Text() string {
 	for _, source := range []struct {
 		is   Sources
 		name string
-	}{{Management, "the Machines"}, {Workload, "the Nodes"}, {EtcdItself, "etcd"}} {
+	}{{Management, "the Machines"}, {Workload, "the Nodes"}, {EtcdItself, "etcd"}, {StaticPods, "the static pods"}, {OneMember, "the member of the leaving server"}} {
 		if s.has(source.is) {
 			out = append(out, source.name)
 		}
@@ -21,7 +21,8 @@ func (s Sources) Text() string {
 
 // phrases are the choices in words, like those of model.Action.
 var phrases = [...]string{
-	Nothing: "do nothing", Create: "create a Machine", Delete: "delete Machine {on}", RestoreHooks: "restore the deletion hooks of Machine {on}",
+	ConfirmBackup: "confirm that the restored objects match the cluster",
+	Nothing:       "do nothing", Create: "create a Machine", Delete: "delete Machine {on}", RestoreHooks: "restore the deletion hooks of Machine {on}",
 	Exclude: "remove the Node of Machine {on} from external load balancers", ReleasePreDrain: "release the pre-drain hook of Machine {on}",
 	MoveLeader: "move etcd leadership from {on} to {to}", RequestRemoval: "ask RKE2 to remove the etcd member of Machine {on}",
 	RemoveMember:        "remove the etcd member of {on} through another voter: {precondition}",
@@ -102,12 +103,14 @@ var sentences = [numKinds]string{
 	UnmatchedTimeout:    "the etcd member of %s stays unmatched",
 	JoinTimeout:         "%s does not join in time",
 
-	HealthCheckMarks:   "a MachineHealthCheck marks %s as unhealthy",
-	HealthCheckUnmarks: "a MachineHealthCheck marks %s as healthy",
-	ForeignHookRemoved: "the foreign hook of %s is removed",
-	PauseEnds:          "the pause of the control plane ends",
-	MachineUnpaused:    "the pause of Machine %s ends",
-	HooksRestored:      "Drover restores the hooks of %s",
+	HealthCheckMarks:    "a MachineHealthCheck marks %s as unhealthy",
+	HealthCheckUnmarks:  "a MachineHealthCheck marks %s as healthy",
+	ForeignHookRemoved:  "the foreign hook of %s is removed",
+	PauseEnds:           "the pause of the control plane ends",
+	UserRestoresMachine: "a user gives Machine %s back to the control plane",
+	UserAcceptsBackup:   "a user accepts the restored objects as they are",
+	MachineUnpaused:     "the pause of Machine %s ends",
+	HooksRestored:       "Drover restores the hooks of %s",
 
 	DataAreVerified:         "the data to restore are verified",
 	UserAcceptsLoss:         "a user accepts the loss of newer data",
@@ -144,6 +147,9 @@ var sentences = [numKinds]string{
 	InfrastructureDisappears: "the infrastructure machine of %s disappears",
 	HostStartsEarly:          "the host of %s starts, but is not reported yet",
 	KubeletRestarts:          "the kubelet of %s restarts",
+	MachineLosesOwner:        "Machine %s loses its owner and its label",
+	BackupRestored:           "the management cluster is restored from a backup",
+	OlderBackupRestored:      "the management cluster is restored from a backup that lacks Machine %s",
 	MachinePaused:            "a user pauses Machine %s",
 	UserPauses:               "a user pauses the control plane",
 	UserDeletes:              "a user deletes Machine %s",

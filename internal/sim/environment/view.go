@@ -6,6 +6,7 @@ type VisibleServer struct{ Server }
 // copyMachine copies what the Machine and its infrastructure machine show.
 func (s *Server) copyMachine(from *Server) {
 	s.Machine = from.Machine
+	s.Claim = from.Claim
 	s.Phase = from.Phase
 	s.PreDrainHook = from.PreDrainHook
 	s.PreTerminateHook = from.PreTerminateHook
@@ -114,6 +115,7 @@ type View struct {
 	Initialized     bool
 	WholeDeleted    bool
 	Paused          bool
+	FromBackup      bool
 	// External is true when Drover sees no members. Inaccessible is true when
 	// there are members all the same.
 	External, Inaccessible bool
@@ -138,6 +140,10 @@ type View struct {
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
 	// read.
 	EtcdUnknown, WorkloadUnknown bool
+	// PodsUnknown is true when the static pods could not be read.
+	PodsUnknown bool
+	// ReadFailsOnce is true if what is unknown could be read a moment ago.
+	ReadFailsOnce bool
 }
 
 // Look returns the View of a World. Without a leader, no member is healthy. The
@@ -147,7 +153,7 @@ func Look(w *World) View {
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
 		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Schedule: w.Schedule, PreviousNode: w.PreviousNode,
-		Worker: w.Worker, ManagesItself: w.ManagesItself,
+		FromBackup: w.FromBackup, Worker: w.Worker, ManagesItself: w.ManagesItself,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true
@@ -183,6 +189,9 @@ const (
 	Management Sources = 1 << iota
 	Workload
 	EtcdItself
+	// StaticPods and OneMember are the parts of Workload and EtcdItself that can be unread alone.
+	StaticPods
+	OneMember
 	everySource = Management | Workload | EtcdItself
 )
 

@@ -17,6 +17,8 @@ type World struct {
 	RemovalsIgnored bool
 	// WholeDeleted is true when the control plane is being deleted.
 	WholeDeleted bool
+	// FromBackup is true while the objects come from a backup, and are not compared with the cluster.
+	FromBackup bool
 	// Paused is true while the control plane is paused.
 	Paused bool
 	// ClientPorts is true when Drover reaches the members' client ports and the API servers

@@ -3,6 +3,7 @@ package explorer
 import (
 	"slices"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/sim/environment"
 )
 
@@ -82,7 +83,7 @@ func (x *expander) expand(w *environment.World) result {
 	res := result{reached: done || (len(j.Choices) == 0 && w.AwaitsOperator()), breach: j.Fault}
 	x.carryOut(w, &now, j, Move{})
 	if x.readFailures {
-		x.unread(w, now)
+		x.unread(w, now, j)
 	}
 	x.steps = x.Steps(x.steps[:0], w)
 	lost := w.Lost()
@@ -108,20 +109,59 @@ func (j *Verdict) settled() bool {
 	return j.Settled && len(j.Choices) == 0
 }
 
-// unread adds the actions of Drover while sources can't be read. etcd is
-// reached through the workload cluster.
-func (x *expander) unread(w *environment.World, v environment.View) {
-	if v.EtcdUnknown {
+// unread adds the actions of Drover after one read has failed. etcd is reached through the workload cluster. read is
+// the Verdict without that failure.
+func (x *expander) unread(w *environment.World, v environment.View, read *Verdict) {
+	if v.WorkloadUnknown {
 		return
 	}
-	v.EtcdUnknown = true
-	x.carryOut(w, &v, x.judge(&v), Move{Unread: environment.EtcdItself})
+	v.ReadFailsOnce = true
+	without := func(v environment.View, sources environment.Sources) {
+		first := len(x.out)
+		x.carryOut(w, &v, x.judge(&v), Move{Unread: sources})
+		for i := first; i < len(x.out); i++ {
+			if s := &x.out[i]; s.breach == "" {
+				s.breach = guessBreach(s.move.Choice, read)
+			}
+		}
+	}
+	pods := v
+	pods.PodsUnknown = true
+	without(pods, environment.StaticPods)
+	for i, s := range v.Servers {
+		if s.Machine == environment.Deleting && s.Response == environment.Responds {
+			member := v
+			member.Servers[i].Response = environment.NoPath
+			without(member, environment.OneMember)
+		}
+	}
+	if !v.EtcdUnknown {
+		v.EtcdUnknown = true
+		without(v, environment.EtcdItself)
+	}
 	v.WorkloadUnknown = true
-	x.carryOut(w, &v, x.judge(&v), Move{Unread: environment.EtcdItself | environment.Workload})
+	without(v, environment.EtcdItself|environment.Workload)
 	if v.Operation.FromMember {
 		v.Survivors = environment.SurvivorsUnknown
-		x.carryOut(w, &v, x.judge(&v), Move{Unread: environment.EtcdItself | environment.Workload})
+		without(v, environment.EtcdItself|environment.Workload)
 	}
+}
+
+// guessBreach checks that a failed read does not cause what Drover would not do after a complete read (I6). Steps that
+// only come first in the order of the rules, and decide nothing about this Machine, leave that open.
+func guessBreach(c *environment.Choice, read *Verdict) string {
+	mayLeadToIt := func(other environment.Choice) bool {
+		switch other.Verb {
+		case c.Verb, environment.MoveVirtualIP, environment.EndChange, environment.Delete:
+			return true
+		default:
+			return other.Verb == environment.RemoveMember && other.Precondition == model.HostFailed
+		}
+	}
+	if (c.Verb == environment.Create || c.Verb == environment.Delete) && !slices.ContainsFunc(read.Choices, mayLeadToIt) {
+		return "I6: a Machine is created or deleted only because a read has failed"
+	}
+	return ""
 }
 
 // carryOut adds the successors for every choice and each of its possible

@@ -61,6 +61,8 @@ func small(servers, surge int, b environment.Budget) Options {
 var rulesLeftOut = []mutation{
 	{name: plan.RespectPause, run: small(1, 1, environment.BudgetOf(environment.Pause)), breach: "I18"},
 	{name: plan.DeleteWholeControlPlane, run: small(1, 1, environment.BudgetOf(environment.WholeDelete)), breach: "I3"},
+	{name: plan.AccountForEveryServer, run: losingOwners(1, 1), breach: "I46"},
+	{name: plan.CompareBackupWithCluster, run: losingOwners(1, 1), breach: "I47"},
 	{name: plan.RefuseNeedlessRestore, run: returningQuorum(), breach: "I24"},
 	{name: plan.RefuseImpossibleRestoreOnHost, run: restoringOnHost(3), breach: "I3"},
 	{name: plan.RestoreOnHost, run: restoringOnHost(1), breach: "I42"},
@@ -177,7 +179,7 @@ var classics = []mutation{
 		name: "a failed change counts as applied when Drover sees no fault", run: minorChange(inPlace(3, environment.Require, environment.TaskFailure)), breach: "I28: a change that the host reports as failed",
 		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Machines {
-				if m.Change != nil && m.Change.State == model.ChangeFailed && m.NodeReady() && !s.IsUnhealthy(&m) {
+				if m.Change != nil && m.Change.State == model.ChangeFailed && m.NodeReady().IsYes() && !s.IsUnhealthy(&m) {
 					return model.EndChange{Machine: m.Name, Outcome: model.Applied}
 				}
 			}
@@ -265,7 +267,7 @@ var classics = []mutation{
 		name: "a rebooting server is deleted because a rollout is pending", run: small(3, 1, environment.BudgetOf(environment.HostOutage)), breach: "I17",
 		decide: instead(func(s model.Observation) model.Action {
 			for i := range s.Machines {
-				if m := &s.Machines[i]; !m.Deleting && !m.UpToDate() && s.Unreachable(m) {
+				if m := &s.Machines[i]; !m.Deleting && !m.UpToDate() && s.Unreachable(m).IsYes() {
 					return model.DeleteMachine{Machine: m.Name}
 				}
 			}

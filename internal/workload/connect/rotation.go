@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,6 +25,22 @@ func (c *Connector) Supervisor(ctx context.Context, s *scope.Scope, machine stri
 	if m == nil {
 		return supervisor.Client{}, fmt.Errorf("the control plane has no Machine %s", machine)
 	}
+	return c.supervisorOf(ctx, s, m)
+}
+
+// SupervisorOnNode is Supervisor for a server that may have no Machine.
+func (c *Connector) SupervisorOnNode(ctx context.Context, s *scope.Scope, node *corev1.Node) (supervisor.Client, error) {
+	m := &clusterv1.Machine{}
+	m.Name = node.Annotations[clusterv1.MachineAnnotation]
+	m.Status.NodeRef.Name = node.Name
+	// The workload cluster chooses the addresses of a Node, so Drover dials only those of a Machine.
+	if own := s.Machines[m.Name]; own != nil {
+		m.Status.Addresses = own.Status.Addresses
+	}
+	return c.supervisorOf(ctx, s, m)
+}
+
+func (c *Connector) supervisorOf(ctx context.Context, s *scope.Scope, m *clusterv1.Machine) (supervisor.Client, error) {
 	ca, err := secrets.LookupCA(ctx, c.Secrets, s.ClusterKey(), secrets.ServerCA)
 	if err != nil {
 		return supervisor.Client{}, err
@@ -31,7 +48,7 @@ func (c *Connector) Supervisor(ctx context.Context, s *scope.Scope, machine stri
 	tokens, err := tokensOf(ctx, c.Secrets, s)
 	out := supervisor.Client{CA: ca.Cert, Tokens: tokens}
 	if c.SupervisorRoutes != nil {
-		out.Routes = c.SupervisorRoutes(machine)
+		out.Routes = c.SupervisorRoutes(m.Name)
 		return out, err
 	}
 	out.Routes = c.hostRoutes(s, m, scope.RegistrationPort)

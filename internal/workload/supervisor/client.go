@@ -84,6 +84,12 @@ func WithTokens[T any](tokens []string, ask func(token string) (T, error)) (valu
 	return value, err
 }
 
+// CheckToken returns nil if the supervisor accepts a token as that of a server. See RefusesToken.
+func (c Client) CheckToken(ctx context.Context) error {
+	_, err := c.send(ctx, http.MethodGet, "/v1-rke2/encrypt/status", nil)
+	return err
+}
+
 // read decodes the response to a GET request.
 func (c Client) read(ctx context.Context, path string, into any) error {
 	body, err := c.send(ctx, http.MethodGet, path, nil)

@@ -38,6 +38,7 @@ func All() []harness.Scenario {
 		rotation.KeysSingle, rotation.KeysUnsaved, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
 		rotation.Three, inplace.PatchThree, rotation.One, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout, move.Stopped,
+		move.RestoredStale, move.Restored,
 		rollout.WorkersFollow, restore.WithWorkers, rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		site.RebootThree, site.MinorRollsBack, site.RestoreLocal, site.RollbackOnSmallDisk, site.RebootSingle, site.WorkerCertificates,
 		sshhosts.Guide, teams.Two,

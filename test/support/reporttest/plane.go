@@ -79,7 +79,7 @@ func (p *Plane) pass(d time.Duration) {
 	for i := range p.Machines {
 		m := &p.Machines[i]
 		m.SeenFor += d
-		if p.Unreachable(m) {
+		if p.Unreachable(m).IsYes() {
 			m.UnreachableFor += d
 		}
 		if member, listed := p.MemberOf(m.Name); p.IsUnhealthy(m) || (listed && !member.Healthy()) {
@@ -116,7 +116,7 @@ func (p *Plane) object(seen model.Machine) *clusterv1.Machine {
 		m.DeletionTimestamp = new(metav1.NewTime(p.Now))
 	}
 	ready := metav1.Condition{Status: metav1.ConditionFalse, Reason: clusterv1.NotReadyReason}
-	if seen.NodeReady() && !seen.Deleting {
+	if seen.NodeReady().IsYes() && !seen.Deleting {
 		ready = metav1.Condition{Status: metav1.ConditionTrue, Reason: clusterv1.ReadyReason}
 	}
 	for _, ready.Type = range []string{clusterv1.MachineReadyCondition, clusterv1.MachineAvailableCondition} {

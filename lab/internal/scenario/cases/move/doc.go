@@ -1,2 +1,3 @@
-// Package move has the scenarios of `clusterctl move`, also into the moved cluster itself.
+// Package move has the scenarios of `clusterctl move`, also into the moved cluster itself, and of a restored
+// management cluster.
 package move
