@@ -72,7 +72,9 @@ func (s *Observation) IsHealthy(m *Machine) Truth {
 
 func (s *Observation) isOnlyUnread(m *Machine, problem ServerProblem) bool {
 	switch {
-	case problem == HasLeftEtcd, s.IsUnhealthy(m), m.HostGone().IsYes(), m.NodeName == "": // the problem is real
+	case problem == HasLeftEtcd, s.IsUnhealthy(m), m.NodeName == "": // the problem is real
+		return false
+	case m.HostGone().IsYes() && !m.Node.Known: // the API may have ended with the host
 		return false
 	case problem == MemberNotHealthy:
 		_, unread := s.UnreadMember(m)

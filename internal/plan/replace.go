@@ -132,6 +132,18 @@ func (v *view) votersToKeep() int {
 // replace creates the server that is missing for m to leave, although m is being
 // deleted, or says what prevents the creation.
 func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bool) {
+	d, decided := v.stepToReplace(m, why)
+	if d.Action == nil {
+		return d, decided
+	}
+	// One unanswered request may be all that is missing.
+	if w, unread := v.waitForUnread(m, "the state of the etcd member", v.UnreadMember); unread {
+		return wait(w)
+	}
+	return d, decided
+}
+
+func (v *view) stepToReplace(m *model.Machine, why quorum.Verdict) (model.Decision, bool) {
 	held := fmt.Sprintf("Machine %s can't leave (%s)", m.Name, why.Why)
 	if joiner, ok := v.joining(); ok {
 		if v.needNotJoin(joiner) {

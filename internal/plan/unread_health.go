@@ -15,24 +15,26 @@ func unreadAPI(m *model.Machine) (reason string, unread bool) {
 // unreadWait returns the wait of a leaving server for another server whose health could not be read, or else for an
 // unhealthy one whose API server could not be read.
 func (v *view) unreadWait(m *model.Machine) (model.Wait, bool) {
-	waitFor := func(subject string, unreadOf func(*model.Machine) (string, bool)) (model.Wait, bool) {
-		for _, other := range slices.Concat(v.staying, v.leaving) {
-			if reason, unread := unreadOf(other); unread && other != m {
-				return model.Wait{
-					Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect, model.RemedyRepairServer},
-					Machine:  m.Name,
-					Message:  fmt.Sprintf("Machine %s can't leave: %s of Machine %s is unknown (%s)", m.Name, subject, other.Name, reason),
-					Blockers: []model.Blocker{machineBlocker(other, "wait until Drover can read the health of the server, or repair the server")},
-					Recheck:  shortly,
-				}, true
-			}
-		}
-		return model.Wait{}, false
-	}
-	if w, unread := waitFor("the health", v.UnreadHealth); unread {
+	if w, unread := v.waitForUnread(m, "the health", v.UnreadHealth); unread {
 		return w, true
 	}
-	return waitFor("the state of the API server", unreadAPI)
+	return v.waitForUnread(m, "the state of the API server", unreadAPI)
+}
+
+// waitForUnread returns the wait of a leaving server for the first other server of which a subject could not be read.
+func (v *view) waitForUnread(m *model.Machine, subject string, unreadOf func(*model.Machine) (string, bool)) (model.Wait, bool) {
+	for _, other := range slices.Concat(v.staying, v.leaving) {
+		if reason, unread := unreadOf(other); unread && other != m {
+			return model.Wait{
+				Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect, model.RemedyRepairServer},
+				Machine:  m.Name,
+				Message:  fmt.Sprintf("Machine %s can't leave: %s of Machine %s is unknown (%s)", m.Name, subject, other.Name, reason),
+				Blockers: []model.Blocker{machineBlocker(other, "wait until Drover can read the health of the server, or repair the server")},
+				Recheck:  shortly,
+			}, true
+		}
+	}
+	return model.Wait{}, false
 }
 
 // unreadMemberWait is the wait of a leaving server that needs a replacement if its own member still votes.
@@ -59,12 +61,12 @@ func unreadLeaverWait(m *model.Machine, reason string) model.Wait {
 }
 
 // unreadNodesWait returns a wait while the Nodes of a control plane without members have been unread for only a moment.
-// In an outage that lasts, a new server may bring the API back. what is the step that waits.
+// In an outage that lasts, or if no Machine stays, a new server may bring the API back. what is the step that waits.
 func (v *view) unreadNodesWait(what string) (model.Wait, bool) {
-	if !v.ControlPlane.Initialized || v.outageLasts() {
+	if !v.ControlPlane.Initialized || v.outageLasts() || len(v.staying) == 0 {
 		return model.Wait{}, false
 	}
-	for _, m := range v.staying {
+	for _, m := range v.machines {
 		if m.NodeIsUnread() && !m.HostGone().IsYes() && m.UnreadFor < model.FailureAfter {
 			return model.Wait{
 				Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect},

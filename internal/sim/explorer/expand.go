@@ -152,7 +152,7 @@ func (x *expander) unread(w *environment.World, v environment.View, read *Verdic
 func guessBreach(c *environment.Choice, read *Verdict) string {
 	mayLeadToIt := func(other environment.Choice) bool {
 		switch other.Verb {
-		case c.Verb, environment.MoveVirtualIP, environment.EndChange, environment.Delete:
+		case c.Verb, environment.MoveVirtualIP, environment.EndChange, environment.RestoreHooks, environment.Delete:
 			return true
 		default:
 			return other.Verb == environment.RemoveMember && other.Precondition == model.HostFailed

@@ -39,7 +39,7 @@ const (
 
 func createForBackup(ctx context.Context, r *harness.Run) *harness.Cluster {
 	c := r.Create(ctx, harness.Spec{
-		Name: "restored", Servers: 3, Workers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 300, InPlace: changes.InPlaceMode("Prefer"),
+		Name: "restored", Servers: 3, Workers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 300, InPlace: changes.RequireInPlace,
 	})
 	harness.Require(r.WaitFor(ctx, "every condition to be known", c.Settled))
 	return c
