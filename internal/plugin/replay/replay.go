@@ -128,25 +128,20 @@ func blind(o *environment.ObservedState) bool {
 	return exists && o.View.EtcdUnknown
 }
 
-// follow finds the Worlds that fit the next observation.
+// follow finds the Worlds that fit the next observation. No step changes ClientPorts, so a value that is dropped for its
+// cost would never return. The Worlds of each value therefore compete only with each other.
 func (r *Replay) follow(next *environment.ObservedState) error {
-	var from []environment.World
-	for _, w := range r.worlds {
-		for _, done := range r.done {
-			if after, ok := r.after(w, done); ok {
-				from = append(from, after)
-			}
+	var found []environment.World
+	acted := false
+	for _, clientPorts := range []bool{false, true} {
+		worlds := slices.DeleteFunc(slices.Clone(r.worlds), func(w environment.World) bool { return w.ClientPorts != clientPorts })
+		if from := r.afterLastAction(worlds); len(from) > 0 {
+			acted = true
+			found = append(found, r.explain(worlds, from, next)...)
 		}
 	}
-	if len(from) == 0 {
+	if !acted {
 		return Gap{fmt.Sprintf("the model would have refused to %s", r.last.Action.Describe())}
-	}
-	found := r.search(from, next)
-	if len(found) == 0 {
-		found = r.search(r.lateActions(), next)
-	}
-	if len(found) == 0 {
-		found = r.searchMixed(from, next)
 	}
 	if len(found) == 0 {
 		return Gap{"the model can't get from\n" + words(r.seen) + "\nto\n" + words(next)}
@@ -155,11 +150,36 @@ func (r *Replay) follow(next *environment.ObservedState) error {
 	return nil
 }
 
+// afterLastAction returns the Worlds after each possible outcome of the last action.
+func (r *Replay) afterLastAction(worlds []environment.World) []environment.World {
+	var out []environment.World
+	for _, w := range worlds {
+		for _, done := range r.done {
+			if after, ok := r.after(w, done); ok {
+				out = append(out, after)
+			}
+		}
+	}
+	return out
+}
+
+// explain returns the Worlds that fit the next observation. before and after are the Worlds around the last action.
+func (r *Replay) explain(before, after []environment.World, next *environment.ObservedState) []environment.World {
+	found := r.search(after, next)
+	if len(found) == 0 {
+		found = r.search(r.lateActions(before), next)
+	}
+	if len(found) == 0 {
+		found = r.searchMixed(after, next)
+	}
+	return found
+}
+
 // lateActions returns the Worlds in which a step happened between the
 // observation and the action.
-func (r *Replay) lateActions() []environment.World {
+func (r *Replay) lateActions(worlds []environment.World) []environment.World {
 	var out []environment.World
-	for _, w := range r.worlds {
+	for _, w := range worlds {
 		for _, st := range r.Steps(nil, &w) {
 			later := w
 			later.Apply(st)
