@@ -65,6 +65,7 @@ func run(ctx context.Context, args []string) error {
 		return fmt.Errorf("failed to set up logging: %w", err)
 	}
 	defer logs.FlushLogs()
+	s.startProfiling()
 	ctrl.SetLogger(klog.Background())
 	klog.Background().Info("Starting Drover", "version", build.Version, "commit", build.Commit)
 	if feature.Gates.Enabled(feature.InPlaceUpdates) {

@@ -28,7 +28,7 @@ clusterctl reads these variables from its configuration or from the environment.
 %s
 ## Flags
 
-%s prints the same list. The defaults are those of the binary. A flag without a default is empty, zero or off.
+%s prints the same list. The defaults are those of the binary. A flag without a default is empty, zero or off. The flags of klog for files and headers, such as --logtostderr, are accepted too, and have no effect.
 
 %s`
 

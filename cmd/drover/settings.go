@@ -2,13 +2,16 @@ package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
+	"runtime"
 	"time"
 
 	"github.com/spf13/pflag"
 	"k8s.io/component-base/logs"
 	logsv1 "k8s.io/component-base/logs/api/v1"
+	"k8s.io/klog/v2"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/controllers/crdmigrator"
 	"sigs.k8s.io/cluster-api/feature"
@@ -35,6 +38,7 @@ type settings struct {
 	syncPeriod    time.Duration
 	healthAddress string
 	profiler      string
+	contention    bool
 	qps           float32
 	burst         int
 	clusters      int
@@ -83,6 +87,7 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Interval at which watched objects are reconciled, and each reachable control plane is observed completely (e.g. 15m). Without this flag, a healthy control plane gets a short check at the default interval, and is observed completely every 2 hours.")
 	f.StringVar(&s.healthAddress, "health-addr", ":9440", "Address of the health endpoints /healthz and /readyz.")
 	f.StringVar(&s.profiler, "profiler-address", "", "Address of the pprof profiler, without authentication (e.g. localhost:6060). If empty, only the diagnostics endpoint serves profiles.")
+	f.BoolVar(&s.contention, "contention-profiling", false, "Record where goroutines block, for the profile /debug/pprof/block.")
 	f.Float32Var(&s.qps, "kube-api-qps", 100, "Maximum requests per second to the management cluster.")
 	f.IntVar(&s.burst, "kube-api-burst", 200, "Maximum burst of requests to the management cluster.")
 	f.IntVar(&s.clusters, "clustercache-concurrency", 100, "Number of workload clusters to connect to simultaneously.")
@@ -116,11 +121,33 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	feature.MutableGates.AddFlag(f)
 	s.logging = logs.NewOptions()
 	logsv1.AddFlags(s.logging, f)
+	acceptKlogFlags(f)
 	duration.UseIn(f)
+}
+
+// acceptKlogFlags adds the flags for log files and headers, which CAPRKE2 has from klog. Kubernetes has removed them,
+// and they have no effect.
+func acceptKlogFlags(f *pflag.FlagSet) {
+	var all flag.FlagSet
+	klog.InitFlags(&all)
+	all.VisitAll(func(given *flag.Flag) {
+		if f.Lookup(given.Name) == nil {
+			f.String(given.Name, "", "Accepted for compatibility, has no effect.")
+			added := f.Lookup(given.Name)
+			added.NoOptDefVal = pflag.PFlagFromGoFlag(given).NoOptDefVal
+			added.Hidden = true
+		}
+	})
 }
 
 func (s *settings) startLogging() error {
 	return logsv1.ValidateAndApply(s.logging, nil)
+}
+
+func (s *settings) startProfiling() {
+	if s.contention {
+		runtime.SetBlockProfileRate(1)
+	}
 }
 
 // options validates the flags and converts them into the options of the manager.

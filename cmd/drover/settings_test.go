@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -50,6 +51,25 @@ func TestFlagsOfExistingDeployments(t *testing.T) {
 		o.HealthAddress != ":9000" || o.ClusterQPS != 5 || o.ClusterBurst != 6 || o.ClusterConcurrency != 7 ||
 		!o.LeaderElection.Enabled || o.LeaderElection.LeaseDuration != 20*time.Second || o.Metrics.BindAddress != ":8080" || o.Metrics.SecureServing {
 		t.Errorf("%+v", o)
+	}
+}
+
+func TestFlagsOfKlog(t *testing.T) {
+	if _, err := parse("--logtostderr", "--alsologtostderr=false", "--stderrthreshold", "INFO", "--log_file=/a", "--skip_headers", "-v=2"); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestContentionProfiling(t *testing.T) {
+	var s settings
+	if flags, _ := commandLine(&s); flags.Parse([]string{"--contention-profiling"}) != nil {
+		t.Fatal("the flag is refused")
+	}
+	s.startProfiling()
+	defer runtime.SetBlockProfileRate(0)
+	<-time.After(10 * time.Millisecond)
+	if records, _ := runtime.BlockProfile(nil); records == 0 {
+		t.Error("the profile is empty")
 	}
 }
 

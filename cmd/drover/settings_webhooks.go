@@ -8,7 +8,9 @@ import (
 
 func (s *settings) addWebhooksTo(f *pflag.FlagSet) {
 	f.IntVar(&s.webhooks.Port, "webhook-port", 9443, "Port of the admission and conversion webhooks. 0 disables the webhooks.")
-	f.StringVar(&s.webhooks.CertDir, "webhook-cert-dir", "/tmp/k8s-webhook-server/serving-certs", "Directory with tls.crt and tls.key of the webhook server, for a certificate of your own. Ignored if --webhook-cert-secret is set.")
+	f.StringVar(&s.webhooks.CertDir, "webhook-cert-dir", "/tmp/k8s-webhook-server/serving-certs", "Directory with the certificate and key of the webhook server, for a certificate of your own. Ignored if --webhook-cert-secret is set.")
+	f.StringVar(&s.webhooks.CertName, "webhook-cert-name", "tls.crt", "Name of the certificate's file in --webhook-cert-dir.")
+	f.StringVar(&s.webhooks.KeyName, "webhook-key-name", "tls.key", "Name of the key's file in --webhook-cert-dir.")
 	f.StringVar(&s.webhooks.Secret, "webhook-cert-secret", "",
 		"Secret in which the manager maintains the certificate of the webhook server. The manager reads the Secret through the API, no mount is required.")
 	f.StringVar(&s.webhooks.SecretNamespace, "webhook-cert-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of --webhook-cert-secret and --webhook-service. Defaults to the environment variable POD_NAMESPACE.")

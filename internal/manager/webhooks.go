@@ -22,8 +22,8 @@ import (
 type Webhooks struct {
 	// Port is the port of the HTTPS server. 0 disables the webhooks.
 	Port int
-	// CertDir is the directory with tls.crt and tls.key if there is no Secret.
-	CertDir string
+	// CertDir is the directory with the files CertName and KeyName if there is no Secret. The default names are tls.crt and tls.key.
+	CertDir, CertName, KeyName string
 	// TLS configures TLS versions and cipher suites.
 	TLS []func(*tls.Config)
 	// Secret is the name of the Secret with the manager's certificate, in the
@@ -52,7 +52,7 @@ func (o Options) webhookServer(config *rest.Config, scheme *runtime.Scheme) (web
 	if w.Port == 0 {
 		return nil, nil
 	}
-	serve := webhook.Options{Port: w.Port, CertDir: w.CertDir, TLSOpts: w.TLS}
+	serve := webhook.Options{Port: w.Port, CertDir: w.CertDir, CertName: w.CertName, KeyName: w.KeyName, TLSOpts: w.TLS}
 	if w.ExtensionClientCA != "" {
 		serve.TLSOpts = append(slices.Clone(w.TLS), extension.RequestClientCertificate)
 	}
