@@ -22,7 +22,7 @@ func Check(in Input) (problems, warnings []Finding) {
 	if err != nil && !errors.As(err, &found) {
 		found = Problems{{Text: err.Error()}}
 	}
-	return found, in.found.warnings
+	return append(found, in.found.ofNew...), in.found.warnings
 }
 
 // placeholders returns valid placeholder content for all references.

@@ -43,12 +43,14 @@ const scriptCommand = "/bin/sh " + ScriptPath + " " + SentinelPath
 // cloudConfig returns the machine's bootstrap data as a cloud-config. Some infrastructure providers (Docker, Elemental,
 // BYOH) run the document without cloud-init. They need write_files before runcmd, and every command as a string.
 func cloudConfig(in *Input) ([]byte, error) {
+	warnAboutOpenTags(in)
 	expressions := &instanceData{}
 	in = expressions.takeFrom(in)
 	files, err := machineFiles(in)
 	if err != nil {
 		return nil, err
 	}
+	checkPaths(in, files)
 	files = expressions.inTemplateOrder(files)
 	document := additionalUserData(in)
 	if ntp := in.Config.AgentConfig.NTP; ntp != nil {
@@ -70,6 +72,7 @@ func cloudConfig(in *Input) ([]byte, error) {
 	}
 	data := []byte(expressions.complete(body.String()))
 	in.checkRestored()
+	checkJinja(in, body.String())
 	if in.isCompressed() {
 		return compress(data)
 	}

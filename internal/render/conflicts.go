@@ -26,6 +26,20 @@ func FatalConflicts(in Input) []Finding {
 	return fatal
 }
 
+// PossibleStartFailures returns the settings with which a server may not start, the fatal conflicts first. They can
+// explain a server that does not come up, but the host decides about those that FatalConflicts does not return.
+func PossibleStartFailures(in Input) []Finding {
+	var fatal, possible []Finding
+	for _, f := range conflictsOf(in) {
+		if f.Fatal {
+			fatal = append(fatal, Finding{Field: f.Field, Text: f.Text})
+		} else if f.MayBeFatal {
+			possible = append(possible, Finding{Field: f.Field, Text: f.Text})
+		}
+	}
+	return append(fatal, possible...)
+}
+
 // RegistriesInFile returns the registries that RKE2 reads from one of the user's files, zero if there are none.
 func RegistriesInFile(in Input) conflict.Registries {
 	if len(in.Config.Files) == 0 {
@@ -54,7 +68,7 @@ func nodeOf(in Input) conflict.Node {
 		in.Cluster = Cluster{PodCIDRs: []string{"unknown"}, ServiceCIDRs: []string{"unknown"}, EndpointHost: "unknown"}
 	}
 	node := conflict.Node{
-		Config: Effective(in), Server: !in.isKnownWorker(), Agent: in.Role == Worker, Minor: in.Version.Minor,
+		Config: Effective(in), Server: !in.isKnownWorker(), Agent: in.Role == Worker, Minor: in.Version.Minor, Patch: in.Version.Patch,
 		Cluster:     conflict.Cluster{EndpointHost: marked.Cluster.EndpointHost, Domain: in.Cluster.Domain, APIServerPort: in.Cluster.APIServerPort},
 		Environment: environmentOf(&in), Registries: registriesOf(&in),
 	}

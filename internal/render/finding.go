@@ -40,12 +40,21 @@ func (p Problems) Error() string {
 // reported at once.
 type findings struct {
 	problems, warnings []Finding
+	// ofNew are problems only for admission.
+	ofNew []Finding
 }
 
 // refuse adds an error about a setting.
 func (in *Input) refuse(field, format string, args ...any) {
 	f := in.finding(field, format, args)
 	in.found.problems = append(in.found.problems, f)
+}
+
+// refuseNew adds an error for admission. A stored spec keeps its bootstrap data and gets a warning, because its
+// machines may run: a provider may not use cloud-init, and the script continues without a file.
+func (in *Input) refuseNew(field, format string, args ...any) {
+	f := in.finding(field, format, args)
+	in.found.ofNew = append(in.found.ofNew, f)
 }
 
 // warn adds a warning about a setting that has no effect, or an unexpected effect.

@@ -59,6 +59,7 @@ func ownIgnition(in *Input) (config *types.Config, fixed []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	checkPaths(in, files)
 	config = &types.Config{}
 	config.Systemd.Units = append(config.Systemd.Units, bootstrapUnit())
 	if ntp := in.Config.AgentConfig.NTP; ntp != nil && ntpEnabled(ntp) {

@@ -230,12 +230,15 @@ func (d *instanceData) takeTags(text string, whole bool, takes func(tag string) 
 		}
 		if isStatement(tag) && !strings.HasSuffix(tag, "+%}") {
 			after = cmp.Or(after, trimLine)
-			tag += "{{ '' }}" // The next line end does not follow the statement, and is not removed.
+			tag += afterStatement
 		}
 		d.expressions = append(d.expressions, tag)
 		return before + markStart + strconv.Itoa(len(d.expressions)-1) + markEnd + after
 	})
 }
+
+// afterStatement keeps the next line end, which Jinja2 would remove directly after a statement.
+const afterStatement = "{{ '' }}"
 
 // isMarked reports whether a text contains a mark.
 func isMarked(text string) bool { return strings.Contains(text, markStart) }

@@ -27,10 +27,10 @@ for line in sys.stdin.buffer:
     print(json.dumps(answer), flush=True)
 `
 
-// jinja renders a template with the real Jinja2.
-type jinja func(t *testing.T, template string) (text, failure string)
+// realJinja renders a template with the real Jinja2.
+type realJinja func(t *testing.T, template string) (text, failure string)
 
-func startJinja(tb testing.TB) jinja {
+func startJinja(tb testing.TB) realJinja {
 	cmd := exec.CommandContext(tb.Context(), need.PythonModule(tb, "jinja2", "python3-jinja2"), "-c", jinjaProgram)
 	cmd.Dir, cmd.Stderr = tb.TempDir(), os.Stderr
 	in, err := cmd.StdinPipe()
@@ -60,7 +60,7 @@ func startJinja(tb testing.TB) jinja {
 
 // checkFile compares a file of the user on the host, except for its last line ends, which the renderer normalizes.
 // The document has only this file, because the scripts would take most of the time.
-func (j jinja) checkFile(t *testing.T, content, want string) {
+func (j realJinja) checkFile(t *testing.T, content, want string) {
 	expressions := &instanceData{}
 	own := file{path: "/a", content: textFile(expressions.takeFromContent([]byte(content)))}
 	body, err := marshalYAML(map[string]any{"write_files": []writeFile{own.cloudInit(expressions)}}, cloudConfigLayout)

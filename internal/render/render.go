@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"errors"
 	"fmt"
+	"slices"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
@@ -19,7 +20,7 @@ func Bootstrap(in Input) (Output, error) {
 	fatal := FatalConflicts(in)
 	out, err := bootstrap(&in)
 	if err == nil {
-		out.Warnings = append(out.Warnings, fatal...)
+		out.Warnings = slices.Concat(out.Warnings, fatal, in.found.ofNew)
 	}
 	return out, err
 }

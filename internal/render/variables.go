@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/drover-project/drover/internal/input/jinja"
 )
 
 // With CAPRKE2, the whole cloud-config is one template: the user's files, then config.yaml, then the commands. A block
@@ -86,11 +88,7 @@ var (
 	aliases  = usedNames(instanceAliases)
 	keywords = usedNames(`ds v1 merged_cfg merged_system_cfg sys_info and or not in is if elif else endif for recursive endfor set endset
 		with endwith macro endmacro call endcall caller filter endfilter do true false none True False None range dict namespace cycler joiner`)
-	filtersAndTests = usedNames(`abs attr batch capitalize center count d default dictsort e escape filesizeformat first float forceescape
-		format groupby indent int items join last length list lower map max min pprint random reject rejectattr replace reverse round safe
-		select selectattr slice sort string striptags sum title tojson trim truncate unique upper urlencode urlize wordcount wordwrap xmlattr
-		boolean callable defined divisibleby eq equalto escaped even ge greaterthan gt integer iterable le lessthan lt mapping ne number odd
-		sameas sequence undefined`)
+	filtersAndTests = usedNames(jinja.Filters, jinja.Tests)
 )
 
 var (

@@ -1,6 +1,8 @@
 // Package conflict finds the settings of a node that can't work together, or that have no effect: networks, packaged
-// components, proxies and registries. The rules read the effective configuration, so the notation of a key does not
-// matter. No finding contains a text of the user that could be secret: only parsed addresses and names of registries.
+// components, arguments of the API server, proxies and registries. The rules read the effective configuration, so the
+// notation of a key does not matter.
+//
+// No finding contains a text of the user that could be secret: only parsed addresses and names of registries.
 package conflict
 
 import (
@@ -19,8 +21,8 @@ type Node struct {
 	Config effective.Config
 	// Server and Agent say which service the node may run. Both are true if the role is unknown.
 	Server, Agent bool
-	// Minor is the minor version of Kubernetes, 0 if unknown.
-	Minor int
+	// Minor and Patch are the version of Kubernetes, 0 if unknown.
+	Minor, Patch int
 	// Cluster is zero if the Cluster is unknown.
 	Cluster Cluster
 	// Files are the user's files, sorted by path.
@@ -57,6 +59,8 @@ type Finding struct {
 	Text string
 	// Fatal is true if RKE2 or a component of the control plane certainly does not start.
 	Fatal bool
+	// MayBeFatal is true if that depends on what the rules can't see, such as the host or the effect of a command.
+	MayBeFatal bool
 }
 
 // Find applies all rules. The order of the findings is stable.
@@ -67,6 +71,7 @@ func Find(node Node) []Finding {
 		c.clusterFields()
 		c.networkPlugin()
 		c.ingress()
+		c.apiServer()
 	}
 	c.profile()
 	c.proxy()
@@ -99,6 +104,13 @@ func (r rule) warn(field, format string, args ...any) {
 	}
 }
 
+// doubt reports a setting with which the node does not start on some hosts, unless RKE2 may read other values.
+func (r rule) doubt(field, format string, args ...any) {
+	if !slices.ContainsFunc(r.keys, r.mayDiffer) {
+		r.found = append(r.found, Finding{Field: field, Text: fmt.Sprintf(format, args...), MayBeFatal: true})
+	}
+}
+
 // refuse reports a setting with which the node can't start. If RKE2 may read other values, the finding is not fatal.
 func (r rule) refuse(field, format string, args ...any) {
 	f := Finding{Field: field, Text: fmt.Sprintf(format, args...), Fatal: !r.guesses}
@@ -106,6 +118,7 @@ func (r rule) refuse(field, format string, args ...any) {
 		f.Text = "unless other files or commands change " + r.keys[at] + ", " + f.Text
 		f.Fatal = false
 	}
+	f.MayBeFatal = !f.Fatal
 	r.found = append(r.found, f)
 }
 

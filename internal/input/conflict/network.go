@@ -189,7 +189,7 @@ func (c *checker) sameFamilies(n network) bool {
 			other.key, set.field, set, advice)
 	case len(other.list) == 0:
 		if set.startsWithIPv6() && n.node.isUnset() {
-			c.reading(other.key, nodeIPKey).warn(other.field, "is not set, so RKE2 uses an IPv4 range on a host with an IPv4 address, "+
+			c.reading(other.key, nodeIPKey).doubt(other.field, "is not set, so RKE2 uses an IPv4 range on a host with an IPv4 address, "+
 				"and does not start with %s of %s: set an IPv6 range", set, set.field)
 		}
 		return true
@@ -213,7 +213,7 @@ func (c *checker) nodeFamilies(n network) {
 		}
 	}
 	if n.node.repeatsFamily() {
-		c.reading(nodeIPKey).warn(n.node.field, "the kubelet accepts only one address of each IP family: remove the other addresses")
+		c.reading(nodeIPKey).doubt(n.node.field, "the kubelet accepts only one address of each IP family: remove the other addresses")
 	}
 }
 
@@ -240,7 +240,7 @@ func (c *checker) advertisedFamily(n network) {
 		return
 	}
 	if n.services.isDualStack() && family == ipv6 {
-		c.reading(keys...).warn(n.services.field, "begins with IPv6, and kube-apiserver does not start if it advertises the host's IPv4 address: "+
+		c.reading(keys...).doubt(n.services.field, "begins with IPv6, and kube-apiserver does not start if it advertises the host's IPv4 address: "+
 			"set node-ip with the IPv6 address first, or begin pods and Services with IPv4")
 	}
 }

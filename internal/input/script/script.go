@@ -47,6 +47,8 @@ func (s All) Mention(text string) bool {
 var (
 	// edit matches a program that replaces text, with its arguments up to the end of the command.
 	edit = regexp.MustCompile(`\b(?:sed|perl|awk|yq|envsubst|replace)\b(?:\\".*?\\"|"(?:\\.|[^"\\\n])*"|'.*?'|\\(?s:.)|[^\n;|&])*`)
+	// write matches what writes a whole file.
+	write = regexp.MustCompile(`>|\b(?:cp|mv|ln|tee|install|curl|wget)\b`)
 	// configuration matches the paths of RKE2's configuration.
 	configuration = regexp.MustCompile(`config\.yaml|/etc/rancher`)
 	// capitals matches a word in capital letters.
@@ -70,6 +72,13 @@ func (s All) MayReplace(key, part string) bool {
 		}
 		return key != "" && configuration.MatchString(script) &&
 			slices.ContainsFunc(edit.FindAllString(script, -1), func(command string) bool { return HasWord(command, key) })
+	})
+}
+
+// MayEdit reports whether a script names a file, and edits or writes something.
+func (s All) MayEdit(file string) bool {
+	return slices.ContainsFunc(s, func(script string) bool {
+		return strings.Contains(script, file) && (edit.MatchString(script) || write.MatchString(script))
 	})
 }
 

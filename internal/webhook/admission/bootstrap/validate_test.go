@@ -118,3 +118,19 @@ func TestDefault(t *testing.T) {
 		}
 	}
 }
+
+func TestInputThatFailsOnTheHost(t *testing.T) {
+	wrong := func(s *spec) {
+		s.Files = []bootstrapv1.File{{Path: "/etc/rancher/rke2-bootstrap/files/a", Content: "a"}}
+		s.PreRKE2Commands = []string{"{% if v1.region %}"}
+	}
+	const stored = "accepted because the stored object has the same error"
+	c, shared := config(wrong), template(func(t *bootstrapv1.RKE2ConfigTemplate) { wrong(&t.Spec.Template.Spec) })
+	findingtest.Check(t, bootstrap.Template(nil, shared, nil), want{
+		Errors: []string{"spec.template.spec.files[0].path", "spec.template.spec.preRKE2Commands[0]"}, Warnings: []string{"spec.template.spec.preRKE2Commands[0]"},
+	})
+	findingtest.Check(t, bootstrap.Config(nil, c, nil), want{
+		Errors: []string{"spec.files[0].path", "spec.preRKE2Commands[0]"}, Warnings: []string{"spec.preRKE2Commands[0]"},
+	})
+	findingtest.Check(t, bootstrap.Config(c, c, nil), want{Warnings: []string{stored, stored, "spec.preRKE2Commands[0]"}})
+}

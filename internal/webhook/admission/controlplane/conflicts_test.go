@@ -34,6 +34,22 @@ func TestConflictIsRefusedOnlyWhenItIsNew(t *testing.T) {
 	g.Expect(FatalValues(cp)).To(gomega.BeEmpty(), "a conflict stops no rollout")
 }
 
+func TestInputThatFailsOnTheHostIsRefusedOnlyWhenItIsNew(t *testing.T) {
+	for field, change := range map[string]func(*controlPlane){
+		"spec.files[0].path":    withOwnFile("/etc/rancher/rke2", "a"),
+		"spec.files[0].content": withOwnFile("/a", "{% if v1.region %}"),
+		"spec.serverConfig.kubeAPIServer.extraArgs[1]": func(cp *controlPlane) {
+			cp.Spec.ServerConfig.KubeAPIServer = &bootstrapv1.ComponentConfig{ExtraArgs: []string{"authentication-config=/a", "oidc-client-id=k"}}
+		},
+	} {
+		g, cp := gomega.NewWithT(t), valid(change)
+		g.Expect(Validate(nil, cp, nil).Errors).To(gomega.ConsistOf(gomega.HaveField("Field", field)))
+		g.Expect(Validate(valid(), cp, nil).Errors).To(gomega.HaveLen(1))
+		g.Expect(Validate(cp, valid(change, replicas(5)), nil).Errors).To(gomega.BeEmpty())
+		g.Expect(FatalValues(cp)).To(gomega.BeEmpty())
+	}
+}
+
 func TestRegistriesInAFileFollowTheRulesOfTheField(t *testing.T) {
 	cp := valid(withOwnFile("/etc/rancher/rke2/registries.yaml", "mirrors: {'*.example.org': {endpoint: ['ftp://m.example.org']}}"))
 	gomega.NewWithT(t).Expect(Validate(nil, cp, nil).Warnings).To(gomega.ConsistOf(
