@@ -7,11 +7,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/nodetask"
-	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
 // reportTime is how long a working kubelet may need to report its version. After an outage of the API, the Node first
@@ -101,7 +101,7 @@ func isTakenBack(ctx context.Context, cluster *workload.Cluster, s *Subject, r C
 }
 
 // IsReady reports whether the condition Ready of a Node is true.
-func IsReady(node *corev1.Node) bool { return podowner.NodeReady(node) == corev1.ConditionTrue }
+func IsReady(node *corev1.Node) bool { return workers.ReadyOf(node) == corev1.ConditionTrue }
 
 // Runs reports whether a Node reports the Kubernetes version of a release.
 func Runs(node *corev1.Node, release string) bool {

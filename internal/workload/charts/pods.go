@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/podowner"
 )
@@ -60,7 +61,7 @@ func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
 	if workload.IsServer(node) {
 		return false, nil
 	}
-	unreachable := podowner.NodeReady(node) == corev1.ConditionUnknown
+	unreachable := workers.ReadyOf(node) == corev1.ConditionUnknown
 	lacksImage := slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"}, waitingReason(pod))
 	return unreachable || (r.AirGapped && lacksImage), nil
 }

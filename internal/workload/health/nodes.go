@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
 // mostSingleNodes is the number of Nodes up to which single requests cost less than the list of a large cluster.
@@ -35,7 +35,7 @@ func readNodes(ctx context.Context, c client.Reader, names []string) (readyNodes
 	for i := range nodes {
 		// RKE2's finalizers can keep the Node of a deleted host, which stays Ready until its Lease is overdue.
 		node := &nodes[i]
-		ready[node.Name] = node.DeletionTimestamp == nil && podowner.NodeReady(node) == corev1.ConditionTrue
+		ready[node.Name] = node.DeletionTimestamp == nil && workers.ReadyOf(node) == corev1.ConditionTrue
 	}
 	return ready, cmp.Or(errs...)
 }
@@ -43,7 +43,7 @@ func readNodes(ctx context.Context, c client.Reader, names []string) (readyNodes
 func keepReadiness(node *corev1.Node) bool {
 	*node = corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: node.Name, DeletionTimestamp: node.DeletionTimestamp},
-		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: podowner.NodeReady(node)}}},
+		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: workers.ReadyOf(node)}}},
 	}
 	return true
 }

@@ -67,13 +67,3 @@ func IsStarting(pod *corev1.Pod) bool {
 	}
 	return pod.Status.Phase == corev1.PodPending || slices.ContainsFunc(pod.Status.ContainerStatuses, startedLater)
 }
-
-// NodeReady returns the status of the condition Ready of a Node, empty for none.
-func NodeReady(node *corev1.Node) corev1.ConditionStatus {
-	for _, c := range node.Status.Conditions {
-		if c.Type == corev1.NodeReady {
-			return c.Status
-		}
-	}
-	return ""
-}
