@@ -61,6 +61,8 @@ type situation struct {
 	unpublished time.Duration
 	// verdictDue is the time until the verdict changes by itself, zero for never.
 	verdictDue time.Duration
+	// nodesDue is the time until the Nodes of workers need a look, zero for never.
+	nodesDue time.Duration
 	// syncPeriod is the longest interval, zero for the default.
 	syncPeriod time.Duration
 	// random is a number in [0, 1).
@@ -147,7 +149,7 @@ func interval(s situation) time.Duration {
 	if run.observation.WorkerRestarts.IsBusy() {
 		sooner(recheckInterval) // also while the wait is for something else
 	}
-	sooner(run.observation.Workers.Recheck)
+	sooner(s.nodesDue)
 	sooner(s.unpublished)
 	sooner(s.verdictDue)
 	return after

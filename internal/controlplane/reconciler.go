@@ -55,6 +55,8 @@ type Actor interface {
 	Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error
 	// Continue goes on with the restarts that actions have begun, and updates their records, also in the scope.
 	Continue(ctx context.Context, s *scope.Scope) error
+	// KeepNodes looks after the Nodes of workers, and returns the time until there is more to do, zero for no need.
+	KeepNodes(ctx context.Context, s *scope.Scope) time.Duration
 }
 
 // Keeper runs the upkeep.
@@ -214,6 +216,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	later, err := r.publish(ctx, run.scope, rep)
 	err = kerrors.NewAggregate([]error{run.err, waveErr, err})
 	r.reportWaits(ctx, run, rep.Verdict)
+	nodesDue := r.keepNodes(ctx, run)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -225,8 +228,17 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	})
 	return next(situation{
 		run: &run, conditions: rep.Status.Conditions, unpublished: later, verdictDue: rep.Verdict.Recheck, syncPeriod: r.SyncPeriod, random: rand.Float64(),
-		outageMayBeOver: outageMayBeOver,
+		outageMayBeOver: outageMayBeOver, nodesDue: nodesDue,
 	}).result(), nil
+}
+
+// keepNodes comes after the steps for servers, because the workload cluster may hang. A step that is only postponed for
+// the status goes first too. A step that fails does not, because it may fail for long.
+func (r *Reconciler) keepNodes(ctx context.Context, run run) time.Duration {
+	if run.decision.Action != nil && run.err == nil && !run.refused {
+		return 0
+	}
+	return r.Actor.KeepNodes(ctx, run.scope)
 }
 
 // recordWave passes the result of a run to later waves, and completes the report.

@@ -3,8 +3,11 @@ package controlplane
 import (
 	"context"
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -18,6 +21,8 @@ type sequence struct {
 	snapshots []model.Observation
 	observed  int
 	done      []model.Action
+	// doneAtPass has the number of actions before each call of KeepNodes.
+	doneAtPass []int
 }
 
 func (s *sequence) Observe(context.Context, *scope.Scope) (model.Observation, error) {
@@ -26,6 +31,11 @@ func (s *sequence) Observe(context.Context, *scope.Scope) (model.Observation, er
 }
 
 func (*sequence) Continue(context.Context, *scope.Scope) error { return nil }
+
+func (s *sequence) KeepNodes(context.Context, *scope.Scope) time.Duration {
+	s.doneAtPass = append(s.doneAtPass, len(s.done))
+	return 3 * time.Second
+}
 
 func (s *sequence) Do(_ context.Context, _ *scope.Scope, _ model.Observation, action model.Action) error {
 	s.done = append(s.done, action)
@@ -60,4 +70,17 @@ func TestCostOfAnAction(t *testing.T) {
 			g.Expect(live.all).To(BeEmpty())
 		})
 	}
+}
+
+// A workload cluster that hangs must not delay a step for servers.
+func TestTheNodesOfWorkersComeAfterTheServers(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	world := &sequence{snapshots: []model.Observation{{ControlPlane: model.ControlPlane{Deleting: true}}, {}}}
+	r := &Reconciler{Client: w.Management, Live: w.Management, Observer: world, Actor: world, Clusters: clustertest.Unreachable{}, Recorder: events.NewFakeRecorder(100)}
+	r.memory.update(client.ObjectKeyFromObject(w.Scope().ControlPlane), func(m *reported) { m.upkeep = upkeepFailures{} })
+	result, err := r.reconcile(t.Context(), w.Scope())
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(world.doneAtPass).To(Equal([]int{1}))
+	g.Expect(result.RequeueAfter).To(BeNumerically("<=", 3*time.Second))
 }

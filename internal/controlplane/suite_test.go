@@ -144,6 +144,11 @@ func (w *workloads) Continue(ctx context.Context, s *scope.Scope) error {
 	return w.actor.Continue(ctx, s)
 }
 
+// KeepNodes implements Actor.
+func (w *workloads) KeepNodes(ctx context.Context, s *scope.Scope) time.Duration {
+	return w.actor.KeepNodes(ctx, s)
+}
+
 // Do implements Actor.
 func (w *workloads) Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error {
 	w.mu.Lock()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -24,7 +25,6 @@ import (
 // and restarts no server.
 func (a *Actor) Continue(ctx context.Context, s *scope.Scope) error {
 	errs := []error{a.rotations().Continue(ctx, s), a.restores().KeepIdentity(ctx, s), a.Changer.DriveWorkers(ctx, s)}
-	a.Nodes.Continue(ctx, s)
 	a.fillMissingVersions(ctx, s)
 	for _, name := range s.Names() {
 		before, _ := restart.RecordOf(s.Machines[name])
@@ -41,6 +41,12 @@ func (a *Actor) Continue(ctx context.Context, s *scope.Scope) error {
 		}
 	}
 	return kerrors.NewAggregate(errs)
+}
+
+// KeepNodes looks after the Nodes of workers, and returns the time until there is more to do, zero for no need.
+func (a *Actor) KeepNodes(ctx context.Context, s *scope.Scope) time.Duration {
+	a.Nodes.Continue(ctx, s)
+	return a.Nodes.Recheck(s)
 }
 
 // change carries out an action of a change in place.
