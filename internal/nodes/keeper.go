@@ -1,7 +1,7 @@
 // Package nodes gives each worker a Node of its own, and deletes the Nodes and node passwords of Machines that are gone.
 // The rules are in package plan/node.
 //
-// Nothing here delays a server: a pass has a deadline, and a failure is only reported and tried again.
+// A pass comes after the steps for servers that are due, and has a deadline. A failure is only reported and tried again.
 package nodes
 
 import (
@@ -14,6 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/retry"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -50,6 +51,8 @@ const (
 	retryTime = 15 * time.Second
 	// returnTime is how long after a restore a worker that does not report stays protected.
 	returnTime = 10 * time.Minute
+	// readPatience is how long a restore waits for the Nodes. An API server without quorum may stay connected, and never answer.
+	readPatience = 30 * time.Second
 )
 
 // Keeper looks after the Nodes of workers. A manager needs one Keeper for its lifetime. Calls for different clusters may be
@@ -76,6 +79,7 @@ func dataMayChange(s *scope.Scope) bool {
 }
 
 // Protect keeps MachineHealthChecks away from all workers. Call Protect before the data of the cluster may be replaced.
+// While the Nodes of a connected cluster can't be read, Protect fails for readPatience, and then goes on without them.
 func (k *Keeper) Protect(ctx context.Context, s *scope.Scope) error {
 	machines, err := s.AllMachines(ctx, k.Live)
 	if err != nil {
@@ -84,27 +88,21 @@ func (k *Keeper) Protect(ctx context.Context, s *scope.Scope) error {
 	if !slices.ContainsFunc(machines, func(m clusterv1.Machine) bool { return workers.Is(&m) }) {
 		return nil
 	}
-	return k.protect(ctx, machines, Protected(ctx, k.Clusters, s.ClusterKey()))
+	// The restored data may lack the Nodes, and so their annotations.
+	protected, err := restart.ProtectedNodes(ctx, k.Clusters, s.ClusterKey())
+	memory := k.memories.of(s.Cluster.UID, k.Now())
+	if err == nil {
+		memory.unreadSince = time.Time{}
+	} else if MayAnswerLater(err) && memory.unreadFor(k.Now()) < readPatience {
+		return fmt.Errorf("failed to find the protected workers: %w", err)
+	}
+	return k.protect(ctx, machines, protected)
 }
 
-// Protected returns the names of the Nodes that protect their worker from restarts. The restored data may lack these
-// Nodes. A cluster that can't be read has lost such annotations with its data.
-func Protected(ctx context.Context, clusters *workload.Clusters, key client.ObjectKey) []string {
-	cluster, err := clusters.Connect(ctx, key)
-	if err != nil {
-		return nil
-	}
-	nodes, _ := cluster.Workers(ctx)
-	var names []string
-	for i := range nodes {
-		if (workers.Worker{Node: &nodes[i]}).Protected() != "" {
-			names = append(names, nodes[i].Name)
-		}
-	}
-	return names
-}
+// MayAnswerLater reports whether a read of a workload cluster has failed although the cluster is connected.
+func MayAnswerLater(err error) bool { return err != nil && !errors.Is(err, workload.ErrNotConnected) }
 
-func (k *Keeper) protect(ctx context.Context, machines []clusterv1.Machine, protectedNodes []string) error {
+func (k *Keeper) protect(ctx context.Context, machines []clusterv1.Machine, protectedNodes sets.Set[string]) error {
 	var errs []error
 	for i := range machines {
 		if workers.Is(&machines[i]) && ctx.Err() == nil {
@@ -115,14 +113,14 @@ func (k *Keeper) protect(ctx context.Context, machines []clusterv1.Machine, prot
 }
 
 // protectWorker repeats a write that meets a conflict, because Cluster API writes to each Machine when the servers fail.
-func (k *Keeper) protectWorker(ctx context.Context, m *clusterv1.Machine, protectedNodes []string) error {
+func (k *Keeper) protectWorker(ctx context.Context, m *clusterv1.Machine, protectedNodes sets.Set[string]) error {
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		f := factsOfMachine(m)
 		f.DataMayChange = true
 		if node.Next(f) != node.Keep {
 			return nil
 		}
-		err := k.store(ctx, m, workers.NodeWait{AfterRestore: true, Protected: slices.Contains(protectedNodes, m.Status.NodeRef.Name)})
+		err := k.store(ctx, m, workers.NodeWait{AfterRestore: true, Protected: protectedNodes.Has(m.Status.NodeRef.Name)})
 		if current := (&clusterv1.Machine{}); apierrors.IsConflict(err) && k.Live.Get(ctx, client.ObjectKeyFromObject(m), current) == nil {
 			m = current
 		}

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/nodeowner"
 	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/test/support/builder"
@@ -91,7 +92,7 @@ func (s *site) node(host, machine string, changes ...func(*corev1.Node)) {
 		change(n)
 	}
 	s.Create(s.Workload, n)
-	s.password(workload.SystemNamespace, host+passwordSuffix)
+	s.password(workload.SystemNamespace, host+nodeowner.PasswordSuffix)
 }
 
 func (s *site) password(namespace, name string) {
@@ -120,7 +121,7 @@ func (s *site) passwords() (out []string) {
 	list := &corev1.SecretList{}
 	s.g.Expect(s.Workload.List(s.t.Context(), list)).To(Succeed())
 	for _, secret := range list.Items {
-		out = append(out, strings.TrimSuffix(secret.Name, passwordSuffix))
+		out = append(out, strings.TrimSuffix(secret.Name, nodeowner.PasswordSuffix))
 	}
 	return out
 }
@@ -172,9 +173,9 @@ func TestAPasswordThatLocksAMachineOutGoes(t *testing.T) {
 		m.Labels[role] = ""
 		s.Create(s.Management, m)
 		s.passes(3)
-		s.password(workload.SystemNamespace, "a.example.com"+passwordSuffix) // of the previous agent on the host
+		s.password(workload.SystemNamespace, "a.example.com"+nodeowner.PasswordSuffix) // of the previous agent on the host
 		s.password(workload.SystemNamespace, "rke2-serving")
-		s.password("default", "elsewhere"+passwordSuffix)
+		s.password("default", "elsewhere"+nodeowner.PasswordSuffix)
 		s.passes(1)
 		s.g.Expect(s.passwords()).To(ContainElement("a.example.com"), "the node may be joining")
 		s.passes(3)
@@ -322,6 +323,34 @@ func TestTheProtectionOnANodeOutlastsTheRestore(t *testing.T) {
 	s.passes(3)
 	s.g.Expect(s.tasks("a")).To(BeEmpty())
 	s.g.Expect(workers.NodeWaitOf(s.current(m)).Problem).To(ContainSubstring("does not restart the worker"))
+}
+
+func TestAFailedReadLosesNoProtection(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("added", "a")
+	s.node("a", "added", func(n *corev1.Node) { n.Annotations[controlplanev1.SkipRestartAnnotation] = "" })
+	readable := s.Workload
+	s.Workload = clustertest.Unreadable(readable, &corev1.NodeList{})
+	s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).NotTo(Succeed())
+	s.Workload = readable
+	s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).To(Succeed())
+	s.g.Expect(workers.NodeWaitOf(s.current(m)).Protected).To(BeTrue())
+}
+
+func TestAnAPIThatIsDownStopsNoRestore(t *testing.T) {
+	s := newSite(t)
+	m := s.worker("w", "a")
+	s.Workload = clustertest.Unreadable(s.Workload, &corev1.NodeList{})
+	for range 2 { // a later restore waits again
+		s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).NotTo(Succeed())
+		s.now = s.now.Add(readPatience)
+		s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).To(Succeed())
+		s.now = s.now.Add(time.Hour)
+	}
+	s.g.Expect(workers.AwaitsNode(s.current(m))).To(BeTrue())
+
+	s.keeper.Clusters = workload.New(clustertest.Unreachable{})
+	s.g.Expect(s.keeper.Protect(t.Context(), s.Scope())).To(Succeed(), "without a connection, nothing waits")
 }
 
 func TestANodeWithAFinalizerIsNamed(t *testing.T) {

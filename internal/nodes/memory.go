@@ -40,6 +40,8 @@ type memory struct {
 	// lacksNode is true while a Machine has yet to get a Node, and unused is when each password was first seen without one.
 	lacksNode bool
 	unused    map[password]time.Time
+	// unreadSince and unreadAt are the first and the last time in a row at which Protect could not read the Nodes.
+	unreadSince, unreadAt time.Time
 	// leftover is the result of Leftover.
 	leftover string
 	// waitsSince is when a worker was first seen waiting with the present data, and attempts are the restarts that have begun.
@@ -166,4 +168,13 @@ func (m *memory) waited(worker types.UID, now time.Time) time.Duration {
 		m.waitsSince[worker] = now
 	}
 	return now.Sub(m.waitsSince[worker])
+}
+
+// unreadFor notes that the Nodes can't be read, and returns for how long. The failures of an earlier restore do not count.
+func (m *memory) unreadFor(now time.Time) time.Duration {
+	if m.unreadSince.IsZero() || now.Sub(m.unreadAt) > watchTime {
+		m.unreadSince = now
+	}
+	m.unreadAt = now
+	return now.Sub(m.unreadSince)
 }

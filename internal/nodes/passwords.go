@@ -14,13 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/management/nodeowner"
 	"github.com/drover-project/drover/internal/management/secretwrite"
 	"github.com/drover-project/drover/internal/workload"
 )
-
-// passwordSuffix is the suffix of RKE2's node password Secrets. With the password, a node proves that the name belongs to
-// the node, and RKE2 rejects a new host with the same name (k3s-io/k3s: pkg/nodepassword).
-const passwordSuffix = ".node-password.rke2"
 
 // passwordTime is how long a password may lack its Node. A kubelet registers within seconds after RKE2 has sent the password.
 const passwordTime = 90 * time.Second
@@ -41,7 +38,7 @@ func (v *visit) deleteStalePasswords(ctx context.Context, nodes map[string]*meta
 	v.again(min(passwordTime/3+v.Now().Sub(v.memory.changedAt)/10, watchTime))
 	// Only metadata are read, not the passwords.
 	stale, err := listMetadata(ctx, v.cluster.Client(), "Secret", func(secret *metav1.PartialObjectMetadata) bool {
-		name, isPassword := strings.CutSuffix(secret.Name, passwordSuffix)
+		name, isPassword := strings.CutSuffix(secret.Name, nodeowner.PasswordSuffix)
 		return isPassword && nodes[name] == nil
 	}, client.InNamespace(workload.SystemNamespace))
 	if err != nil {
@@ -64,7 +61,7 @@ func (v *visit) deleteStalePasswords(ctx context.Context, nodes map[string]*meta
 func (v *visit) passwordOf(ctx context.Context, node string) (*metav1.PartialObjectMetadata, error) {
 	secret := &metav1.PartialObjectMetadata{}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
-	if err := v.cluster.Client().Get(ctx, client.ObjectKey{Namespace: workload.SystemNamespace, Name: node + passwordSuffix}, secret); err != nil {
+	if err := v.cluster.Client().Get(ctx, client.ObjectKey{Namespace: workload.SystemNamespace, Name: node + nodeowner.PasswordSuffix}, secret); err != nil {
 		return nil, client.IgnoreNotFound(fmt.Errorf("failed to read the password of Node %s: %w", node, err))
 	}
 	return secret, nil

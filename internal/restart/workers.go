@@ -7,14 +7,17 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan/worker"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // maxCandidates limits the Nodes that one observation reads to find the next worker.
@@ -104,16 +107,30 @@ func (c *Changer) findNext(ctx context.Context, s *scope.Scope, p model.RestartP
 
 // withoutProtected removes the workers that an annotation of their Node protects. If the Nodes can't be listed, all stay.
 func (c *Changer) withoutProtected(ctx context.Context, s *scope.Scope, machines []*clusterv1.Machine) []*clusterv1.Machine {
-	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
-	if err != nil || len(machines) == 0 {
-		return machines
+	if len(machines) == 0 {
+		return nil
 	}
-	nodes, _ := cluster.Workers(ctx)
-	protected := map[string]bool{}
+	protected, _ := ProtectedNodes(ctx, c.Clusters, s.ClusterKey())
+	return slices.DeleteFunc(slices.Clone(machines), func(m *clusterv1.Machine) bool { return protected.Has(m.Status.NodeRef.Name) })
+}
+
+// ProtectedNodes returns the names of the Nodes that protect their worker from restarts. An error means that they are unknown.
+func ProtectedNodes(ctx context.Context, clusters *workload.Clusters, key client.ObjectKey) (sets.Set[string], error) {
+	cluster, err := clusters.Connect(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+	nodes, err := cluster.Workers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	names := sets.New[string]()
 	for i := range nodes {
-		protected[nodes[i].Name] = workers.Worker{Node: &nodes[i]}.Protected() != ""
+		if (workers.Worker{Node: &nodes[i]}).Protected() != "" {
+			names.Insert(nodes[i].Name)
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(machines), func(m *clusterv1.Machine) bool { return protected[m.Status.NodeRef.Name] })
+	return names, nil
 }
 
 // ErrWorkerChanged means that a worker can no longer begin its restart.

@@ -3,9 +3,14 @@ package restore
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/retry"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -16,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/nodes"
+	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -35,7 +41,7 @@ func (v *Verifier) workerNodes(ctx context.Context, s *scope.Scope, rec *record.
 	mayRun := rec.OtherCluster != "" || (isFile && mayPredateCluster(s, name, inData))
 	out := &record.WorkerNodes{Restored: map[string]string{}}
 	if v.Clusters != nil {
-		out.Protected = nodes.Protected(ctx, v.Clusters, s.ClusterKey())
+		out.Protected = v.protectedNodes(ctx, s)
 	}
 	for _, n := range inData {
 		switch isRemoved := n.Machine != "" && !exists[n.Machine]; {
@@ -49,11 +55,22 @@ func (v *Verifier) workerNodes(ctx context.Context, s *scope.Scope, rec *record.
 	return out, nil
 }
 
+// protectedNodes returns the protected Nodes for the note on workers, none if they stay unknown. The note then warns of
+// more restarts than may come: the start of the restore reads the Nodes again.
+func (v *Verifier) protectedNodes(ctx context.Context, s *scope.Scope) []string {
+	var names sets.Set[string]
+	_ = retry.OnError(wait.Backoff{Steps: 3, Duration: time.Second}, nodes.MayAnswerLater, func() (err error) {
+		names, err = restart.ProtectedNodes(ctx, v.Clusters, s.ClusterKey())
+		return err
+	})
+	return slices.Sorted(maps.Keys(names))
+}
+
 // reportVerified is report with a note on the workers that differ from the data. Workers come and go while a restore
 // waits for its confirmation.
 func (r *Reconciler) reportVerified(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, status state) error {
 	if status.record != nil && status.record.Workers != nil {
-		note, err := compareWorkers(ctx, r.Live, s, status.record)
+		note, err := compareWorkers(ctx, r.Client, s, status.record)
 		if err != nil {
 			return err
 		}
@@ -64,13 +81,14 @@ func (r *Reconciler) reportVerified(ctx context.Context, object *controlplanev1.
 	return r.report(ctx, object, status)
 }
 
-// compareWorkers says what a restore means for the present workers, empty for nothing.
-func compareWorkers(ctx context.Context, r client.Reader, s *scope.Scope, rec *record.Record) (string, error) {
-	machines, err := s.AllMachines(ctx, r)
+// compareWorkers says what a restore means for the present workers, empty for nothing. A cache is enough, because the
+// note is renewed with each report.
+func compareWorkers(ctx context.Context, cached client.Reader, s *scope.Scope, rec *record.Record) (string, error) {
+	machines, err := s.CachedMachines(ctx, cached)
 	if err != nil {
 		return "", err
 	}
-	groups, err := workers.GroupsOf(ctx, r, s.ClusterKey())
+	groups, err := s.CachedGroups(ctx, cached)
 	if err != nil {
 		return "", err
 	}

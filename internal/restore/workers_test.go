@@ -1,14 +1,19 @@
 package restore
 
 import (
+	"context"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/test/support/builder"
 	"github.com/drover-project/drover/test/support/clustertest"
 )
@@ -44,4 +49,40 @@ func TestTheConfirmationNamesTheWorkersThatDiffer(t *testing.T) {
 
 	rec.OtherCluster = "lost"
 	g.Expect(verifier.workerNodes(t.Context(), w.Scope(), rec, nodes)).To(HaveField("Omitted", BeEmpty()), "these workers may still run")
+}
+
+func TestTheNoteSurvivesAFailedRead(t *testing.T) {
+	w := clustertest.New(t, 0)
+	n := builder.Node("a")
+	n.Annotations = map[string]string{controlplanev1.SkipRestartAnnotation: ""}
+	w.Create(w.Workload, n)
+	reads := 0
+	w.Workload = interceptor.NewClient(w.Workload, interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+			reads++
+			if reads == 1 {
+				return context.DeadlineExceeded
+			}
+			return c.List(ctx, list, options...)
+		},
+	})
+	verifier := &Verifier{Live: w.Management, Clusters: workload.New(w.Connections())}
+	NewWithT(t).Expect(verifier.workerNodes(t.Context(), w.Scope(), &record.Record{}, nil)).To(HaveField("Protected", ConsistOf("a")))
+}
+
+func TestAWaitingRestoreListsWorkersFromTheCache(t *testing.T) {
+	w := clustertest.New(t, 0)
+	lists := 0
+	live := interceptor.NewClient(w.Management, interceptor.Funcs{
+		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error {
+			lists++
+			return nil
+		},
+	})
+	r := &Reconciler{Lifecycle: operation.Lifecycle{Client: w.Management, Live: live}}
+	status := verifying()
+	status.record = &record.Record{}
+	status.record.Workers = &record.WorkerNodes{}
+	_ = r.reportVerified(t.Context(), &controlplanev1.RKE2Restore{}, w.Scope(), status) // only the reads matter
+	NewWithT(t).Expect(lists).To(BeZero())
 }

@@ -11,6 +11,10 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
+// PasswordSuffix follows the name of a Node in the name of its password Secret. With the password, a node proves that the
+// name belongs to the node, and RKE2 rejects a new host with the same name (k3s-io/k3s: pkg/nodepassword).
+const PasswordSuffix = ".node-password.rke2"
+
 // Marked returns the Machine that Drover has written on a Node, empty for none: a worker when it has joined, and a server
 // when it leaves. No later Machine overwrites these marks.
 func Marked(node metav1.Object) string {

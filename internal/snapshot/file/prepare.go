@@ -15,6 +15,7 @@ import (
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
+	"github.com/drover-project/drover/internal/management/nodeowner"
 	"github.com/drover-project/drover/internal/operation/transfer"
 )
 
@@ -102,7 +103,7 @@ func (want Nodes) omitted(nodes []Node) map[string]bool {
 	for _, n := range nodes {
 		if (n.Server && n.Name != want.Stays) || slices.Contains(want.Removed, n.Name) {
 			keys[nodePrefix+n.Name] = true
-			keys["/registry/secrets/kube-system/"+n.Name+".node-password.rke2"] = true
+			keys["/registry/secrets/kube-system/"+n.Name+nodeowner.PasswordSuffix] = true
 			keys[leasePrefix+"kube-node-lease/"+n.Name] = true
 			keys["/registry/csinodes/"+n.Name] = true
 		}
