@@ -238,6 +238,9 @@ func (r *Reconciler) keepNodes(ctx context.Context, run run) time.Duration {
 	if run.decision.Action != nil && run.err == nil && !run.refused {
 		return 0
 	}
+	if run.scope.IsFromBackup() {
+		return 0 // a worker without a Machine may be newer than the backup
+	}
 	return r.Actor.KeepNodes(ctx, run.scope)
 }
 

@@ -23,8 +23,6 @@ type Workers struct {
 	Leftover string `json:"leftover,omitzero"`
 	// Unread is why the groups could not be read, empty if they were.
 	Unread string `json:"unread,omitzero"`
-	// Recheck is the time until Drover has to look at the Nodes of workers again, zero for no need.
-	Recheck time.Duration `json:"recheckNanoseconds,omitzero"`
 }
 
 // GroupStage is how far a group is on its way to the version of the spec. The empty value means that nothing is left to do.

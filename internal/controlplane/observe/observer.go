@@ -132,6 +132,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.Cluster.VirtualIP = virtualIP(ctx, s, w, &observed)
 	findForgotten(&observed, w)
 	explainHosts(s, w, &observed)
+	o.findStartProblems(ctx, s, &observed)
 	findDrift(s, w, &observed)
 	observed.UnmatchedNodes = unmatchedNodes(s, w, &observed)
 	o.findLeaderless(ctx, s, &observed)

@@ -44,7 +44,6 @@ func (o *Observer) workerGroups(ctx context.Context, s *scope.Scope, observed *m
 	slices.SortFunc(machines, func(a, b clusterv1.Machine) int { return cmp.Compare(a.Name, b.Name) })
 	out := countWorkersOf(groups, machines)
 	if o.Nodes != nil {
-		out.Recheck = o.Nodes.Recheck(s)
 		out.Leftover = quoted(o.Nodes.Leftover(s))
 	}
 	for _, g := range groups {
