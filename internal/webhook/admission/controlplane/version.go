@@ -15,8 +15,8 @@ import (
 // changeOfVersion validates a change of the version.
 //
 // A rollout can be reverted: while a server still runs the previous release, the
-// control plane may return to that release, because the servers have mixed
-// versions anyway. Otherwise a version that does not exist could not be
+// control plane may get that release or any later one, because the servers have
+// mixed versions anyway. Otherwise a version that does not exist could not be
 // corrected.
 func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2ControlPlane) {
 	if stored.Spec.Version == object.Spec.Version {
@@ -41,7 +41,7 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 			l.Refuse(field.Invalid(path, object.Spec.Version, downgrade(asked, to)))
 			return
 		}
-		l.Warn(path, "a server still runs %s: servers that already run %s %s", to, asked, wayBack(object, asked, to))
+		l.Warn(path, "a server still runs %s: servers that already run %s %s", lowest, asked, wayBack(object, asked, to))
 	}
 	// The versions that the servers run are relevant, not the previous spec,
 	// because a rollout may be in progress. Without a status, only the previous

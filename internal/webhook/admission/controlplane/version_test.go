@@ -53,8 +53,11 @@ func TestChangeOfVersion(t *testing.T) {
 			"spec.version: a server still runs v1.35.3+rke2r1: servers that already run v1.35.9+rke2r1 are changed again"}}},
 		"turned round from a minor version in place": {from: "v1.35.9+rke2r1", stored: changes{running("v1.34.3+rke2r1"), require}, to: "v1.34.3+rke2r1", want: want{Warnings: []string{
 			"spec.version: a server still runs v1.34.3+rke2r1: servers that already run v1.35.9+rke2r1 can't go back in place"}}},
-		"rollout turned round to something between": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{"spec.version: a server still runs v1.35.3+rke2r1", cgroup}}},
+		"rollout turned round to something between": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{"spec.version: a server still runs v1.34.3+rke2r1", cgroup}}},
 		"rollout turned too far":                    {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.34.2+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.34.2+rke2r1": a downgrade from v1.35.99+rke2r1`}}},
+
+		"mistyped, and corrected to another build": {from: "v1.36.30+rke2r1", stored: changes{running("v1.36.3+rke2r1")}, to: "v1.36.3+rke2r3", want: want{Warnings: []string{
+			"spec.version: a server still runs v1.36.3+rke2r1: servers that already run v1.36.30+rke2r1 are replaced again"}}},
 
 		"raised to what runs":                     {from: "v1.33.1+rke2r1", stored: changes{running("v1.35.3+rke2r1")}, to: "v1.35.3+rke2r1"},
 		"raised to what runs, across etcd 3.5.26": {from: "v1.33.6+rke2r1", stored: changes{running("v1.34.2+rke2r1")}, to: "v1.34.2+rke2r1"},
