@@ -92,7 +92,7 @@ func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	return 0, nil
 }
 
-// reportListing writes the result of a listing. A listing that has failed changes no RKE2Snapshot.
+// reportListing writes the result of a listing.
 func (r *Reconciler) reportListing(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, t operation.Target, found listing, failure error) (time.Duration, error) {
 	if paused, err := r.Paused(ctx, cp, t); paused || err != nil {
 		return r.RetryAfter, err
@@ -101,13 +101,25 @@ func (r *Reconciler) reportListing(ctx context.Context, cp *controlplanev1.RKE2C
 		return 0, nil
 	}
 	if failure != nil {
-		if desired.KeepsSnapshotsOnHost(cp) { // there is no condition for the cause
-			r.recorder.Eventf(cp, nil, corev1.EventTypeWarning, hostUnlistedEvent, "List", "Failed to list the snapshots on the host: %.700s", failure.Error())
-		}
-		return r.RetryAfter, r.publish(ctx, cp, unlisted(cp, failure))
+		return r.RetryAfter, r.reportUnlisted(ctx, cp, t.Cluster.Name, failure)
 	}
 	status := r.reportShared(cp, found.foreign, judge(cp, found.own, time.Now()))
 	return listInterval, errors.Join(r.mirror(ctx, cp, t.Cluster.Name, found), r.publish(ctx, cp, status))
+}
+
+// reportUnlisted writes that a listing has failed. No RKE2Snapshot changes, unless its host is deleted.
+func (r *Reconciler) reportUnlisted(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, cluster string, failure error) error {
+	status := unlisted(cp, failure)
+	if !desired.KeepsSnapshotsOnHost(cp) {
+		return r.publish(ctx, cp, status)
+	}
+	// There is no condition for the cause.
+	r.recorder.Eventf(cp, nil, corev1.EventTypeWarning, hostUnlistedEvent, "List", "Failed to list the snapshots on the host: %.700s", failure.Error())
+	lost, err := r.reportDeletedHosts(ctx, cp.Namespace, cluster)
+	if status.newest != nil && slices.Contains(lost, status.newest.File) {
+		status.newest = nil
+	}
+	return errors.Join(err, r.publish(ctx, cp, status))
 }
 
 // read lists the bucket. The time limit leaves time to report a slow bucket.

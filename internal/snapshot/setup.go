@@ -80,7 +80,10 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			ClusterName: clusterOf,
 			Concurrency: 10, Reconcile: r.list,
 			ControlPlaneChanged: listingOutdated, Gone: forget,
-			Watches: []operation.Watch{{Kind: &corev1.Secret{}, ClusterName: clusterOfToken}, {Kind: &controlplanev1.RKE2Snapshot{}, ClusterName: clusterOfRequested}},
+			Watches: []operation.Watch{
+				{Kind: &corev1.Secret{}, ClusterName: clusterOfToken}, {Kind: &controlplanev1.RKE2Snapshot{}, ClusterName: clusterOfRequested},
+				{Kind: &clusterv1.Machine{}, ClusterName: r.clusterOfLostDisk},
+			},
 		}),
 	)
 }
