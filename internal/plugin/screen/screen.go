@@ -42,12 +42,12 @@ func Cut(text string, limit int) string {
 	return text
 }
 
-// Wrap returns a text after a prefix. Further lines begin below the first word. A word is never divided, so that a
-// link stays whole: a long word begins further left.
+// Wrap returns a text after a prefix. Further lines begin below the first word. A word or a command is never divided,
+// so that it can be copied: a long one begins further left.
 func Wrap(prefix, text string, limit int) []string {
 	var lines []string
 	line, isEmpty := prefix, true
-	for word := range strings.FieldsSeq(text) {
+	for _, word := range pieces(text) {
 		if limit > 0 && !isEmpty && Width(line)+Width(word) > limit {
 			lines = append(lines, strings.TrimRight(line, " "))
 			line = strings.Repeat(" ", max(0, min(Width(prefix), limit-Width(word))))
