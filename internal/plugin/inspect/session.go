@@ -12,7 +12,9 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -96,6 +98,14 @@ var (
 
 // Resolve sets the name of the Cluster if the Key has the name of its control plane. Load reports a missing Cluster or permission.
 func (s *Session) Resolve(ctx context.Context) error {
+	// Each command for one cluster begins here. In a wrong context, a missing Cluster would hide the cause.
+	for _, kind := range []schema.GroupVersionKind{controlplanev1.GroupVersion.WithKind(scope.ControlPlaneKind.Kind), clusterv1.GroupVersion.WithKind(clusterv1.ClusterKind)} {
+		if _, err := s.Client.RESTMapper().RESTMapping(kind.GroupKind(), kind.Version); meta.IsNoMatchError(err) {
+			return errors.New(readonly.NotServed(s.dryRuns.Host, kind.GroupVersion()))
+		} else if err != nil {
+			return fmt.Errorf("failed to read Cluster %s: %w", s.Key, err)
+		}
+	}
 	switch err := s.Client.Get(ctx, s.Key, &clusterv1.Cluster{}); {
 	case err == nil, apierrors.IsForbidden(err):
 		return nil
