@@ -37,31 +37,8 @@ var (
 func addPreviousFlags(flags *pflag.FlagSet, names map[string]string) {
 	for name, currentName := range names {
 		current := flags.Lookup(currentName)
-		previous := &pflag.Flag{
-			Name: name, Usage: current.Usage, DefValue: current.DefValue, NoOptDefVal: current.NoOptDefVal,
-			Value: sharedValue{current.Value, current}, Hidden: true, Deprecated: "use --" + currentName,
-		}
-		current.Value = sharedValue{current.Value, previous}
-		flags.AddFlag(previous)
+		addSecondName(flags, current, name, current.Value).Deprecated = "use --" + currentName
 	}
-}
-
-// sharedValue is the value of a flag that has a second name.
-type sharedValue struct {
-	pflag.Value
-	other *pflag.Flag
-}
-
-// Set implements pflag.Value, and refuses to overwrite what the other name has set.
-func (v sharedValue) Set(text string) error {
-	before := v.String()
-	if err := v.Value.Set(text); err != nil {
-		return err
-	}
-	if v.other.Changed && v.String() != before {
-		return fmt.Errorf("--%s=%s is the same flag with another value: give only one of the two", v.other.Name, before)
-	}
-	return nil
 }
 
 func addPreviousSimulateFlags(flags *pflag.FlagSet) {

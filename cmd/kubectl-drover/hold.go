@@ -21,7 +21,7 @@ func holding(c *cobra.Command, run func(context.Context, *rest.Config, rollout.H
 	c.Flags().Lookup("all-namespaces").Usage = "Choose the clusters of all namespaces"
 	c.Args = cobra.MaximumNArgs(1)
 	c.ValidArgsFunction = cobra.NoFileCompletions
-	c.Annotations = map[string]string{endsItself: ""}
+	c.Annotations = map[string]string{changesCluster: ""}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := f.checkChoice(args); err != nil {
 			return err
@@ -52,7 +52,8 @@ workers that have their version, nor a topology once the servers are upgraded: d
 with the annotation topology.cluster.x-k8s.io/defer-upgrade.
 
 The command sets the annotation hold-rollout of the control plane. Flux, Helm and a ClusterClass
-keep that annotation. An existing hold keeps its reason.`, exitCodes(map[int]string{0: "All clusters are held.", exitFailure: "The command has failed for a cluster."})),
+keep that annotation. If the cluster is already held, the command adds its reason after a semicolon.
+The cluster then stays held until each of these holds has ended.`, exitCodes(map[int]string{0: "All clusters are held.", exitFailure: "The command has failed for a cluster."})),
 		Example: "  kubectl drover hold prod -n shop --reason \"checkout is slow\"\n  kubectl drover hold -A -l env=prod",
 	}, func(ctx context.Context, _ *rest.Config, h rollout.Holder, keys []client.ObjectKey) error {
 		if len(reason) > longestReason {
@@ -64,19 +65,31 @@ keep that annotation. An existing hold keeps its reason.`, exitCodes(map[int]str
 	return c
 }
 
-func resumeCommand() *cobra.Command {
-	return holding(&cobra.Command{
-		Use:   "resume (CLUSTER | -l SELECTOR | -A)",
-		Short: "End a hold",
-		Long: help(`End the hold of a control plane, so that its rollout goes on (docs/operate/pause.md). The command
+func resumeHelp() string {
+	return help(`End the holds of a control plane, so that its rollout goes on (docs/operate/pause.md). The command
 removes the annotation hold-rollout and the field spec.rollout.hold. If one of them comes from Git,
-Helm or a ClusterClass, the command says what to change there. It ends no pause.`, exitCodes(map[int]string{
-			0:           "No cluster is held or paused.",
-			exitFailure: "The command has failed for a cluster.",
-			exitBlocked: "Another tool has set the hold, or a cluster is paused.",
-		})),
-		Example: "  kubectl drover resume prod -n shop\n  kubectl drover resume -A -l env=prod",
+Helm or a ClusterClass, the command says what to change there. It ends no pause.
+
+With --reason, only the holds with exactly that reason end. For several clusters, or several holds
+of one cluster, the command lists the reasons and asks. Without a terminal, it does not ask.`, exitCodes(map[int]string{
+		0:           "No cluster is held or paused. With --reason, no cluster is held for that reason.",
+		exitFailure: "The command has failed for a cluster, or the answer was not yes.",
+		exitBlocked: "Another tool has set the hold, or a cluster is paused.",
+	}))
+}
+
+func resumeCommand() *cobra.Command {
+	var r rollout.Resume
+	c := holding(&cobra.Command{
+		Use:     "resume (CLUSTER | -l SELECTOR | -A)",
+		Short:   "End a hold",
+		Long:    resumeHelp(),
+		Example: "  kubectl drover resume prod -n shop\n  kubectl drover resume -A -l env=prod --reason \"checkout is slow\"",
 	}, func(ctx context.Context, _ *rest.Config, h rollout.Holder, keys []client.ObjectKey) error {
-		return h.Resume(ctx, keys)
+		r.Holder = h
+		return r.Run(ctx, keys)
 	})
+	c.Flags().StringVar(&r.Reason, "reason", "", "End only the holds with this reason")
+	c.Flags().BoolVarP(&r.Yes, "yes", "y", false, "End the holds without a question")
+	return c
 }

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// endsItself is the annotation of a command that completes or undoes a write after a signal.
-	endsItself = "endsItself"
+	// changesCluster is the annotation of each command that writes. Such a command completes or undoes a write after a signal.
+	changesCluster = "changesCluster"
 	// grace is the time that any other command gets to print its result after a signal.
 	grace = 2 * time.Second
 )
@@ -27,7 +27,7 @@ func execute(root *cobra.Command, args []string) error {
 	defer stop()
 	var waits bool
 	if c, _, err := root.Find(args); err == nil {
-		_, waits = c.Annotations[endsItself]
+		_, waits = c.Annotations[changesCluster]
 	}
 	root.SetArgs(args)
 	done := make(chan error, 1)

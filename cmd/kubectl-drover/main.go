@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -32,13 +33,26 @@ const (
 	exitUnknown    = 5
 )
 
-const rootHelp = `Upgrade, inspect, back up and restore RKE2 clusters that Drover manages.
+// whoWrites returns the sentence that names the commands which change a cluster.
+func whoWrites(root *cobra.Command) string {
+	var names []string
+	for _, c := range root.Commands() {
+		if _, writes := c.Annotations[changesCluster]; writes {
+			names = append(names, c.Name())
+		}
+	}
+	last := len(names) - 1
+	return fmt.Sprintf("Only %s and %s change a cluster.", strings.Join(names[:last], ", "), names[last])
+}
 
-All commands use your kubeconfig and your permissions (docs/reference/permissions.md). Only upgrade,
-hold, resume, snapshot, restore and rotate change a cluster.
+func rootHelp(root *cobra.Command) string {
+	return help("Upgrade, inspect, back up and restore RKE2 clusters that Drover manages.",
+		"All commands use your kubeconfig and your permissions (docs/reference/permissions.md).\n"+whoWrites(root), conventions)
+}
 
-CLUSTER is the name of a Cluster or of its control plane, also as NAMESPACE/NAME. Durations may have
-days, as in 1d12h. An empty value is an error.
+const conventions = `CLUSTER is the name of a Cluster or of its control plane, also as NAMESPACE/NAME. Durations may have
+days, as in 1d12h. An empty value is an error. Each command with --no-wait also takes --wait=false,
+and each with --dry-run also takes --verify-only, and the other way round.
 
 The commands that reach a workload cluster have the manager's flags for timeouts. Their default of
 --workload-call-timeout is longer, because their first request also opens the connection.
@@ -83,7 +97,6 @@ func root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "kubectl-drover",
 		Short:         "Upgrade, inspect, back up and restore RKE2 clusters that Drover manages",
-		Long:          rootHelp,
 		Version:       buildinfo.Get().Text(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -95,6 +108,7 @@ func root() *cobra.Command {
 		for _, command := range commands {
 			command.GroupID = title
 			duration.UseIn(command.Flags())
+			addOtherSpellings(command.Flags())
 			c.AddCommand(command)
 		}
 	}
@@ -103,6 +117,7 @@ func root() *cobra.Command {
 	group("Backup and secrets", snapshotCommand(), restoreCommand(), exportCommand(), rotateCommand())
 	group("Installation", doctorCommand(), migrationCommand(), versionCommand())
 	group("Advanced", simulateCommand(), replayCommand())
+	c.Long = rootHelp(c)
 	c.SetVersionTemplate("{{.Version}}")
 	setUsage(c)
 	return c

@@ -20,7 +20,7 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 	c.Flags().BoolVar(&options.Wait, "wait", true, "Follow the progress until the end. With --wait=false, end after the creation of the object")
 	c.Flags().DurationVar(&options.Timeout, "timeout", time.Hour, "Maximum time to wait for each object, 0 for no limit")
 	c.Args = cobra.ExactArgs(1)
-	c.Annotations = map[string]string{endsItself: ""}
+	c.Annotations = map[string]string{changesCluster: ""}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		if options.Timeout < 0 {
 			return fmt.Errorf("--timeout %s: must not be negative", options.Timeout)

@@ -27,7 +27,13 @@ type upgrading struct {
 func upgradeHelp() string {
 	return help(`Upgrade RKE2: first the servers, then the workers (docs/upgrade.md). The command runs the checks of
 "kubectl drover check", shows what will happen, and asks. Then it sets the version, and follows the
-rollout. You can't downgrade afterwards.`, `What the command writes:
+rollout. You can't downgrade once all servers have the version.`, `The way back:
+While a server still runs the previous version, the command with that version ends the upgrade. The
+checks then only warn, unless admission refuses the version. If the command ends before the servers
+are upgraded, it prints that command. For a Cluster with a ClusterClass, the way back turns off
+Cluster API's check of the version for one write, and also sets spec.version of the control plane.
+
+What the command writes:
 The command sets spec.version of the control plane, or spec.topology.version of a Cluster with a
 ClusterClass. Each MachineDeployment and MachinePool gets the annotation follow-servers with the
 version, unless the topology sets its version. The manager then gives the version to one group after
@@ -69,7 +75,7 @@ func upgradeCommand() *cobra.Command {
 			"  kubectl drover upgrade -A -l env=test --version v1.36.3+rke2r1 --yes",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cobra.NoFileCompletions,
-		Annotations:       map[string]string{endsItself: ""},
+		Annotations:       map[string]string{changesCluster: ""},
 		RunE:              u.run,
 	}
 	flags := c.Flags()

@@ -159,8 +159,10 @@ func (w *upgraded) holdAndResume(t *testing.T) {
 	says("demo/c is held.", 0, "hold", "cp", "-n", "demo", "--reason", "look first")
 	g.Expect(w.cp.Annotations).To(HaveKeyWithValue(controlplanev1.HoldRolloutAnnotation, "look first"))
 	before := w.cp.ResourceVersion
-	says("already held: look first.", 0, "hold", "demo/cp", "--reason", "mine too")
+	says("already held: look first.", 0, "hold", "demo/cp", "--reason", "look first")
 	g.Expect(w.cp.ResourceVersion).To(Equal(before))
+	says("your reason is added: mine too", 0, "hold", "demo/cp", "--reason", "mine too")
+	says("demo/c stays held: look first.", 0, "resume", "demo/c", "--reason", "mine too")
 	w.start(t, "", rollout.Upgrade{DryRun: true}).endsWith(t, 0, "Hold        look first; no server is begun before: kubectl drover resume c -n demo")
 
 	hold := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"rollout":{"hold":true}}}`))

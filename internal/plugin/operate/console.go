@@ -79,9 +79,12 @@ func (c *Console) Redraw(lines []string) {
 	_, _ = io.WriteString(c.out, text)
 }
 
+// CanAsk reports whether a user can answer a question.
+func (c *Console) CanAsk() bool { return c.in != nil }
+
 // Confirm returns an error unless the user answers a question with yes.
 func (c *Console) Confirm(ctx context.Context, question string) error {
-	if c.in == nil {
+	if !c.CanAsk() {
 		return errors.New("there is no terminal to ask: use --yes")
 	}
 	answer, err := c.ask(ctx, "%s [y/N]", question)

@@ -6,10 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -21,73 +24,135 @@ import (
 // DefaultReason is the reason of a hold for which the user names none.
 const DefaultReason = "by kubectl drover hold"
 
+const (
+	// separator stands between the reasons in the annotation. The manager shows the whole text as one reason.
+	separator = "; "
+	// longestReasons keeps the reasons of all holds within the messages of the status.
+	longestReasons = 600
+)
+
 // Holder holds and resumes rollouts.
 type Holder struct {
 	Client  client.Client
 	Console *operate.Console
 }
 
-// Hold sets the annotation, and not the field: the annotation has a reason, and neither a topology nor Git has to know
-// about it. An existing hold keeps its reason and its owner, which may be another user or Git.
-func (h Holder) Hold(ctx context.Context, keys []client.ObjectKey, reason string) error {
-	return h.each(ctx, keys, func(c *cluster) error {
-		current, isHeld := c.plane.Annotations[controlplanev1.HoldRolloutAnnotation]
-		if isHeld {
-			h.Console.Line("%s is already held: %s.", c.key, current)
-			return nil
-		}
-		if err := h.patch(ctx, c, map[string]any{controlplanev1.HoldRolloutAnnotation: cmp.Or(reason, DefaultReason)}, nil); err != nil {
-			return err
-		}
-		h.Console.Line("%s is held. No further server is begun, and repairs go on.", c.key)
-		return nil
-	})
+// hold is one reason for which a control plane is held.
+type hold struct {
+	reason string
+	// isField is true for spec.rollout.hold, and false for a reason in the annotation.
+	isField bool
+	// instruction says how to end a hold that a tool would set again, and is empty for any other hold.
+	instruction string
 }
 
-// Resume removes the annotation and the field. The error is ErrNeedsOperator if a tool would set one of them again, or if
-// the cluster stays paused.
-func (h Holder) Resume(ctx context.Context, keys []client.ObjectKey) error {
-	return h.each(ctx, keys, func(c *cluster) error {
-		if owned := c.ownedHolds(); len(owned) > 0 {
-			h.Console.Line("Needs you: %s stays held, because a tool has set the hold.", c.key)
-			for _, instruction := range owned {
-				h.Console.Line("  - %s", instruction)
-			}
-			return ErrNeedsOperator
-		}
-		text := "%s is not held."
-		if reason, _ := desired.Hold(c.plane); reason != "" {
-			var spec map[string]any
-			if ptr.Deref(c.plane.Spec.Rollout.Hold, false) {
-				spec = map[string]any{"rollout": map[string]any{"hold": nil}}
-			}
-			if err := h.patch(ctx, c, map[string]any{controlplanev1.HoldRolloutAnnotation: nil}, spec); err != nil {
-				return err
-			}
-			text = "%s is resumed."
-		}
-		h.Console.Line(text, c.key)
-		if annotations.IsPaused(c.object, c.plane) {
-			h.Console.Line("Needs you: %s is paused, and resume ends no pause.", c.key)
-			h.Console.Line("  - see %s", c.command("explain"))
-			return ErrNeedsOperator
-		}
-		return nil
-	})
-}
-
-// ownedHolds returns an instruction for each hold that a tool has set.
-func (c *cluster) ownedHolds() []string {
-	var out []string
+// holds returns the holds of a cluster. Those of the annotation come first, the oldest first.
+func (c *cluster) holds() []hold {
+	var out []hold
 	if _, isSet := c.plane.Annotations[controlplanev1.HoldRolloutAnnotation]; isSet {
+		var instruction string
 		if owner := fieldowner.OfField(c.plane, "metadata", "annotations", controlplanev1.HoldRolloutAnnotation); owner != "" {
-			out = append(out, fmt.Sprintf("remove the annotation %s of RKE2ControlPlane %s in %s", controlplanev1.HoldRolloutAnnotation, c.plane.Name, owner))
+			instruction = fmt.Sprintf("remove the annotation %s of RKE2ControlPlane %s in %s", controlplanev1.HoldRolloutAnnotation, c.plane.Name, owner)
+		}
+		text, _ := desired.Hold(c.plane)
+		for _, reason := range reasonsIn(text) {
+			out = append(out, hold{reason: reason, instruction: instruction})
 		}
 	}
-	if owner := fieldowner.OfField(c.plane, "spec", "rollout", "hold"); owner != "" && ptr.Deref(c.plane.Spec.Rollout.Hold, false) {
-		out = append(out, fmt.Sprintf("remove spec.rollout.hold of RKE2ControlPlane %s in %s", c.plane.Name, owner))
+	if ptr.Deref(c.plane.Spec.Rollout.Hold, false) {
+		h := hold{reason: "spec.rollout.hold is true", isField: true}
+		if owner := fieldowner.OfField(c.plane, "spec", "rollout", "hold"); owner != "" {
+			h.instruction = fmt.Sprintf("remove spec.rollout.hold of RKE2ControlPlane %s in %s", c.plane.Name, owner)
+		}
+		out = append(out, h)
 	}
 	return out
+}
+
+// reasonsIn splits the value of the annotation.
+func reasonsIn(text string) []string { return strings.Split(strings.TrimSpace(text), separator) }
+
+// reasonsOf returns the reasons of holds as the annotation has them.
+func reasonsOf(holds []hold) string {
+	var reasons []string
+	for _, h := range holds {
+		reasons = append(reasons, h.reason)
+	}
+	return strings.Join(reasons, separator)
+}
+
+func inAnnotation(holds []hold) []hold {
+	return slices.DeleteFunc(slices.Clone(holds), func(h hold) bool { return h.isField })
+}
+
+// hasReason reports whether a text of --reason names holds. The text may itself contain the separator.
+func hasReason(holds []hold, reason string) bool {
+	return strings.Contains(separator+reasonsOf(holds)+separator, separator+strings.TrimSpace(reason)+separator)
+}
+
+// Hold sets the annotation, and not the field: the annotation has a reason, and neither a topology nor Git has to know
+// about it. The reason joins those of earlier holds, so that the end of one hold does not end another.
+func (h Holder) Hold(ctx context.Context, keys []client.ObjectKey, reason string) error {
+	reason = cmp.Or(strings.TrimSpace(reason), DefaultReason)
+	return h.each(ctx, keys, func(c *cluster) error {
+		return h.onLatest(ctx, c, func() error { return h.add(ctx, c, reason) })
+	})
+}
+
+func (h Holder) add(ctx context.Context, c *cluster, reason string) error {
+	earlier := inAnnotation(c.holds())
+	all := append(slices.Clone(earlier), hold{reason: reason})
+	var note string
+	switch {
+	case hasReason(earlier, reason):
+	case len(earlier) > 0 && earlier[0].instruction != "":
+		note = "your reason is not added, because a tool would remove it: the cluster is held only as long as that tool says"
+	case len(reasonsOf(all)) > longestReasons:
+		note = "your reason is not added, because the annotation is full: the cluster is held only until these holds end"
+	default:
+		if err := h.setHolds(ctx, c, all, false); err != nil {
+			return err
+		}
+		note = "your reason is added: " + reason
+	}
+	if len(earlier) == 0 {
+		h.Console.Line("%s is held. No further server is begun, and repairs go on.", c.key)
+		return nil
+	}
+	h.Console.Line("%s is already held: %s.", c.key, reasonsOf(earlier))
+	if note != "" {
+		h.Console.Line("  - %s", note)
+	}
+	return nil
+}
+
+// setHolds writes the annotation, and may remove the field. The write fails if the control plane has changed since it was read.
+func (h Holder) setHolds(ctx context.Context, c *cluster, annotated []hold, removesField bool) error {
+	var value any
+	if len(annotated) > 0 {
+		value = reasonsOf(annotated)
+	}
+	var spec map[string]any
+	if removesField {
+		spec = map[string]any{"rollout": map[string]any{"hold": nil}}
+	}
+	metadata := map[string]any{"resourceVersion": c.plane.ResourceVersion, "annotations": map[string]any{controlplanev1.HoldRolloutAnnotation: value}}
+	return h.patch(ctx, c, metadata, spec)
+}
+
+// onLatest repeats a change with the latest control plane after a conflict, because another user may have added a hold.
+func (h Holder) onLatest(ctx context.Context, c *cluster, change func() error) error {
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		err := change()
+		if apierrors.IsConflict(err) {
+			latest := &controlplanev1.RKE2ControlPlane{}
+			if err := h.Client.Get(ctx, client.ObjectKeyFromObject(c.plane), latest); err != nil {
+				return fmt.Errorf("failed to read RKE2ControlPlane %s/%s: %w", c.plane.Namespace, c.plane.Name, err)
+			}
+			c.plane = latest
+		}
+		return err
+	})
 }
 
 // each changes every cluster, also after an error: a hold must reach as many clusters as possible.
@@ -97,6 +162,10 @@ func (h Holder) each(ctx context.Context, keys []client.ObjectKey, change func(*
 		return err
 	}
 	sortByWave(clusters)
+	return changeEach(ctx, clusters, change)
+}
+
+func changeEach(ctx context.Context, clusters []*cluster, change func(*cluster) error) error {
 	var failures []error
 	var outcome error
 	for _, c := range clusters {
@@ -114,8 +183,8 @@ func (h Holder) each(ctx context.Context, keys []client.ObjectKey, change func(*
 	return cmp.Or(errors.Join(failures...), outcome)
 }
 
-func (h Holder) patch(ctx context.Context, c *cluster, annotations, spec map[string]any, options ...client.PatchOption) error {
-	changes := map[string]any{"metadata": map[string]any{"annotations": annotations}}
+func (h Holder) patch(ctx context.Context, c *cluster, metadata, spec map[string]any, options ...client.PatchOption) error {
+	changes := map[string]any{"metadata": metadata}
 	if spec != nil {
 		changes["spec"] = spec
 	}
