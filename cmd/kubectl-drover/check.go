@@ -63,6 +63,12 @@ servers. Pods that a drain skips do not count.`, termList("Results", check.Resul
 		`The worst result decides. With -o json, the key "result" is in the whole report, in each of its
 "clusters", in their "checks", and in their "findings".
 
+The way back:
+If the servers run --version and the spec has another one, or if no server has started yet, the
+checks only warn. What admission refuses stays blocked. A server that does not work with the version
+of an unfinished upgrade blocks no other version. With -o json, "goesBack" is true for a cluster
+whose upgrade the version ends.
+
 Removed APIs:
 The source is the metric apiserver_requested_deprecated_apis. Each API server has its own metric, so
 the plugin asks each server, through a port-forward or at port 6443. A patch upgrade removes no API,

@@ -58,7 +58,8 @@ var checks = []struct {
 	{EtcdVersion, withEtcd((*upgrade).etcdVersion), "Blocked if a member is too old for the new etcd (docs/operate/etcd-upgrade.md)."},
 	{EtcdAlarms, withEtcd((*upgrade).etcdAlarms), "Blocked if a member has an alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)."},
 	{EtcdSpace, withEtcd((*upgrade).etcdSpace), "Blocked if the data fill 95% of the quota, or the file fills all of it. Warns if the file fills 80%."},
-	{Snapshot, withEtcd((*upgrade).snapshot), "Warns without a bucket. Warns without a snapshot within --max-snapshot-age, unless snapshotBefore applies."},
+	{Snapshot, withEtcd((*upgrade).snapshot), "Warns without a bucket, and says if the upgrade destroys the only backup with the hosts. " +
+		"Warns without a snapshot within --max-snapshot-age, unless snapshotBefore applies."},
 	{Certificates, (*upgrade).certificates, "Blocked if a certificate of a server, a worker or a CA expires within a day from now, or from the next maintenance window. " +
 		"Warns within 30 days. Unknown while the manager has not read the certificate of a server or a worker."},
 	{Rollout, (*upgrade).rollout, "Blocked if a server is unhealthy, a health check fails, a canary has stopped the cluster, the cluster needs you, or the plan stops, as for a hold. " +
@@ -86,6 +87,8 @@ type Options struct {
 	Skip []string
 	// AcceptsHold checks the upgrade as if no hold delayed it.
 	AcceptsHold bool
+	// Together are all clusters that get the version, as namespace/name.
+	Together []string
 }
 
 // Validate returns an error that names the invalid flag.
@@ -123,6 +126,9 @@ func Judge(o Options, f Facts) Cluster {
 	if from := Lowest(&f.Observation); !from.IsZero() {
 		out.From = from.String()
 	}
+	out.GoesBack = u.goesBack()
+	isRemedy := u.isRemedy()
+	u.setFailedAside()
 	for _, c := range checks {
 		var findings []Finding
 		switch {
@@ -130,6 +136,8 @@ func Judge(o Options, f Facts) Cluster {
 			findings = []Finding{finding(Skipped, "left out with --skip")}
 		case f.Unreadable != "":
 			findings = unknown(f.Unreadable)
+		case isRemedy:
+			findings = asRemedy(c.name, c.judge(u))
 		default:
 			findings = c.judge(u)
 		}

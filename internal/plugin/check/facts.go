@@ -6,6 +6,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/release"
+	"github.com/drover-project/drover/internal/version"
 )
 
 // Facts are everything that was read about one cluster. The Reason of an unknown fact is a whole message.
@@ -15,6 +16,8 @@ type Facts struct {
 	Unreadable string
 	// Observation is the control plane with the target in spec.version.
 	Observation model.Observation
+	// Asked is the version that the spec has now, zero if unknown.
+	Asked version.Version
 	// Unreachable is why the Nodes of the workload cluster were not read, empty if they were read.
 	Unreachable string
 	// Forbidden is the missing permission for which the workload cluster or etcd was not read, empty for none.
@@ -44,6 +47,9 @@ type Facts struct {
 	Backup    Backup
 	Expiries  []Expiry
 	Plan      model.Fact[Plan]
+
+	// failed has a finding for each server that setFailedAside has removed from the other facts.
+	failed []Finding
 }
 
 // Admission contains the messages of admission.
@@ -158,6 +164,8 @@ type Backup struct {
 type Expiry struct {
 	// Subject names the certificate.
 	Subject string
+	// Machine is the name of the server, empty for any other certificate.
+	Machine string
 	// CA is true for a CA, which nothing renews.
 	CA bool
 	// Worker is true for a worker, which the upgrade of the servers does not renew.
@@ -183,6 +191,8 @@ type Plan struct {
 	Settled bool
 	// Replaced and InPlace are numbers of servers.
 	Replaced, InPlace int
+	// LosesHosts is true if each server that changes gets a new host, also if a wait comes first.
+	LosesHosts bool
 	// Doubt is why the forecast may lack a wait, empty for no doubt.
 	Doubt string
 }

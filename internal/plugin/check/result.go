@@ -94,10 +94,12 @@ type Cluster struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
 	// From is the lowest version of a server, empty if unknown.
-	From   string           `json:"from,omitzero"`
-	Result Result           `json:"result"`
-	Checks []Check          `json:"checks"`
-	Denied []explain.Denied `json:"denied,omitzero"`
+	From string `json:"from,omitzero"`
+	// GoesBack is true if the servers run the version, which ends an upgrade to a later one.
+	GoesBack bool             `json:"goesBack,omitzero"`
+	Result   Result           `json:"result"`
+	Checks   []Check          `json:"checks"`
+	Denied   []explain.Denied `json:"denied,omitzero"`
 }
 
 // Key returns namespace/name.

@@ -16,7 +16,7 @@ var reportedBy = map[string]Name{plan.NeverDowngradeServers: Version, plan.EtcdU
 
 // rollout finds everything else for which the planner would wait, and the settings that fail to make it wait.
 func (u *upgrade) rollout() []Finding {
-	found := u.waits()
+	found := slices.Concat(u.failed, u.waits())
 	for _, text := range u.Doubtful {
 		found = append(found, finding(Warning, "%s", text))
 	}
@@ -48,6 +48,9 @@ func (u *upgrade) waits() []Finding {
 			found = append(found, finding(Blocked, "the rollout would wait for the reason that the check %s names", other))
 		case w.Rule == plan.RespectPause && len(p.Paused) > 0, w.Rule == plan.RequireHealthyControlPlane && len(doubts)+len(unhealthy) > 0:
 			// found has the cause
+		case len(u.failed) > 0 && w.Offers(model.RemedyChangeSpec):
+			// A forecast has no time after which the planner gives up a server.
+			found = append(found, finding(Warning, "%s", w.Message))
 		case w.Cause == model.CauseUnreachable:
 			found = append(found, unknown(w.Message)...)
 		default:
@@ -58,8 +61,12 @@ func (u *upgrade) waits() []Finding {
 	if p.Doubt != "" {
 		found = append(found, unknown(p.Doubt)...)
 	}
-	if !p.Settled && !slices.ContainsFunc(found, func(f Finding) bool { return f.Result != Warning }) {
+	isExplained := len(u.failed) > 0 || slices.ContainsFunc(found, func(f Finding) bool { return f.Result != Warning })
+	if !p.Settled && !isExplained {
 		return append(found, unknown("the plan does not end with the desired servers: see kubectl drover plan")...)
+	}
+	if !p.Settled {
+		return found
 	}
 	return orPassed(found, "the plan completes%s: %s replaced, %d changed in place", p.ScheduleText(), explain.Plural(p.Replaced, "server"), p.InPlace)
 }
@@ -100,6 +107,8 @@ func (u *upgrade) healthChecks() []Finding {
 		switch {
 		case u.Observation.ControlPlane.HealthPolicy.Waived:
 			found = append(found, finding(Warning, "health check %s does not pass, but this change does not wait for checks: %s", c.Name, c.Problem))
+		case len(u.failed) > 0:
+			found = append(found, finding(Warning, "health check %s does not pass while a server does not work: %s", c.Name, c.Problem))
 		case forecast.ChecksUnread(u.Observation):
 			found = append(found, finding(Unknown, "health check %s: %s", c.Name, c.Problem))
 		case c.Progressing:
@@ -116,7 +125,7 @@ func (u *upgrade) healthChecks() []Finding {
 func (u *upgrade) health() (doubts, unhealthy []Finding) {
 	s := u.Observation
 	if i := slices.IndexFunc(s.Machines, func(m model.Machine) bool { return m.NodeName == "" && !m.Deleting }); i >= 0 {
-		return nil, []Finding{finding(Blocked, "Machine %s has not joined yet", s.Machines[i].Name).advise("wait for the current change: see kubectl drover explain")}
+		return nil, []Finding{finding(Blocked, "Machine %s has not joined yet", s.Machines[i].Name).advise("%s", u.joinAdvice(s.Machines[i]))}
 	}
 	s.Machines = slices.Clone(s.Machines)
 	s.Etcd.Members.Value = slices.Clone(s.Etcd.Members.Value)

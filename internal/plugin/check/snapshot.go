@@ -13,18 +13,42 @@ import (
 const clockAllowance = time.Hour
 
 func (u *upgrade) snapshot() []Finding {
-	const useBucket = "set up a bucket (" + model.Manual + "operate/bucket.md), or copy a snapshot from a server"
-	switch {
-	case u.Backup.HasBucket:
-		return u.newestSnapshot("in the bucket")
-	case !u.Backup.OnHost:
-		return []Finding{finding(Warning, "the control plane has no bucket, so Drover has no snapshot to restore").advise(useBucket)}
+	const (
+		noBucket  = "the control plane has no bucket, so "
+		setBucket = "set up a bucket (" + model.Manual + "operate/bucket.md)"
+		copyFirst = "copy the file from the host before the upgrade (" + model.Manual + "operate/without-bucket.md)"
+	)
+	take := "run kubectl drover snapshot " + u.Name + " -n " + u.Namespace
+	if u.Backup.HasBucket {
+		return u.newestSnapshot("in the bucket", take)
 	}
-	out := []Finding{finding(Warning, "the control plane has no bucket, so its snapshots die with the disk of the server").advise(useBucket)}
-	return append(out, slices.DeleteFunc(u.newestSnapshot("on the host"), func(f Finding) bool { return f.Result == Passed })...)
+	risk := finding(Warning, noBucket+"Drover has no snapshot to restore").advise(setBucket + ", or copy a snapshot from a server")
+	if u.Backup.OnHost {
+		risk.Message = noBucket + "its snapshots die with the disk of the server"
+	}
+	switch {
+	case u.losesHosts() && u.Backup.OnHost:
+		risk.Message += "; the upgrade replaces that server, and so destroys the only backup"
+		risk.Advice = setBucket + ", upgrade in place (" + model.Manual + "operate/in-place.md), or take a snapshot and " + copyFirst
+		take += ", and " + copyFirst + ": the upgrade destroys the file"
+	case u.losesHosts():
+		risk.Message += "; the upgrade replaces the servers, and so destroys the only backup, which is on their disks"
+		risk.Advice += " before the upgrade"
+	case !u.Plan.Known:
+		take += "; if the server is replaced, " + copyFirst + ": a replacement destroys the file"
+	}
+	if !u.Backup.OnHost {
+		return []Finding{risk}
+	}
+	return append([]Finding{risk}, slices.DeleteFunc(u.newestSnapshot("on the host", take), func(f Finding) bool { return f.Result == Passed })...)
 }
 
-func (u *upgrade) newestSnapshot(place string) []Finding {
+// losesHosts reports whether no disk of a server outlasts the upgrade. On the way back, the oldest server stays.
+func (u *upgrade) losesHosts() bool {
+	return u.Plan.Value.LosesHosts && Lowest(&u.Observation) != u.Target
+}
+
+func (u *upgrade) newestSnapshot(place, advice string) []Finding {
 	if u.Backup.Incomplete != "" {
 		return unknown(u.Backup.Incomplete)
 	}
@@ -43,7 +67,7 @@ func (u *upgrade) newestSnapshot(place string) []Finding {
 	case u.Observation.RolloutSnapshot != nil:
 		return orPassed(nil, "%s, and the rollout requires its own snapshot (spec.rollout.snapshotBefore)", state)
 	case age > u.MaxSnapshotAge:
-		return []Finding{finding(Warning, "%s", state).advise("run kubectl drover snapshot %s -n %s", u.Name, u.Namespace)}
+		return []Finding{finding(Warning, "%s", state).advise("%s", advice)}
 	default:
 		return orPassed(nil, "%s", state)
 	}

@@ -26,10 +26,14 @@ func (u *upgrade) version() []Finding {
 			found = append(found, finding(Warning, "Node %s runs the later version %s", m.NodeName, m.Runs).advise("choose that version or a later one"))
 		}
 	}
-	if from := Lowest(&u.Observation); from != u.Target {
+	switch from := Lowest(&u.Observation); {
+	case from.IsZero():
+		return orPassed(found, "no server works with another version")
+	case from != u.Target:
 		return orPassed(found, "%s can follow %s", u.Target, from)
+	default:
+		return orPassed(found, "the servers already run %s", u.Target)
 	}
-	return orPassed(found, "the servers already run %s", u.Target)
 }
 
 // ask returns the waits of one rule of the planner, as if every server were outdated, without an operation or a limit of rollouts.

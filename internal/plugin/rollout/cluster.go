@@ -28,6 +28,8 @@ type cluster struct {
 	groups []*workers.Group
 	// machines are read on demand.
 	machines []clusterv1.Machine
+	// goesBack is true if the command ends an upgrade to a later version.
+	goesBack bool
 }
 
 // missing returns why there is nothing to change, empty if both objects exist.

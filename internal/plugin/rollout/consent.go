@@ -15,7 +15,12 @@ import (
 
 // courseOf returns how a group of the cluster gets a version.
 func (c *cluster) courseOf(g *workers.Group, target version.Version) (workers.Course, string) {
-	return g.CourseTo(target, &c.object.Spec.Topology)
+	course, reason := g.CourseTo(target, &c.object.Spec.Topology)
+	// The way back repeats no release that has broken a group, and no annotation of a group blocks it.
+	if c.goesBack && (course == workers.SetBack || course == workers.InvalidConsent) {
+		return workers.LeftOut, reason
+	}
+	return course, reason
 }
 
 // withoutConsent returns the groups that the manager would upgrade if it were allowed to.

@@ -28,7 +28,20 @@ func (c *cluster) serverField() field {
 	if topology := c.object.Spec.Topology; topology.IsDefined() {
 		return field{object: c.object, title: "Cluster " + c.object.Name, path: []string{"spec", "topology", "version"}, value: topology.Version}
 	}
+	return c.planeField()
+}
+
+func (c *cluster) planeField() field {
 	return field{object: c.plane, title: "RKE2ControlPlane " + c.plane.Name, path: []string{"spec", "version"}, value: c.plane.Spec.Version}
+}
+
+// pendingField returns the first field that needs the target, and false for none. An interrupted way back of a topology
+// leaves the later version in the control plane.
+func (c *cluster) pendingField(target version.Version) (field, bool) {
+	if f := c.serverField(); f.value != target.String() {
+		return f, true
+	}
+	return c.planeField(), c.plane.Status.Version == target.String() && isLater(c.plane.Spec.Version, target)
 }
 
 func (f field) String() string { return strings.Join(f.path, ".") + " of " + f.title }

@@ -37,6 +37,7 @@ func (u *Upgrade) follow(ctx context.Context, keys []client.ObjectKey) error {
 		isLost := err != nil && watching.Err() == nil && (u.NoWait || time.Since(read) > readPatience)
 		if isLost {
 			u.writeEnd(all)
+			writeWaysBack(u.Console, unfinished(all))
 			return err
 		}
 		if err == nil && (u.NoWait || u.hasEnded(all)) {
@@ -64,6 +65,7 @@ func (u *Upgrade) round(ctx context.Context, keys []client.ObjectKey, latest map
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
+		c.goesBack = u.checked[c.key].GoesBack
 		p, err := u.progressOf(ctx, c, len(keys) == 1)
 		if err != nil {
 			failure = err
@@ -92,19 +94,30 @@ func (u *Upgrade) end(all []progress, clusters int) error {
 		return nil
 	}
 	u.writeEnd(all)
+	outcome := ErrInProgress
 	switch {
 	case len(all) > 0 && all[0].stage <= needsOperator:
-		return ErrNeedsOperator
+		outcome = ErrNeedsOperator
 	case u.NoWait && len(all) == clusters:
 		return nil
-	default:
-		return ErrInProgress
 	}
+	writeWaysBack(u.Console, unfinished(all))
+	return outcome
+}
+
+// unfinished returns the clusters whose upgrade goes on. A later wave has the version too, although it only waits.
+func unfinished(all []progress) []*cluster {
+	var out []*cluster
+	for _, p := range all {
+		if p.stage != stopped && p.stage != done {
+			out = append(out, p.cluster)
+		}
+	}
+	return out
 }
 
 func (u *Upgrade) writeEnd(all []progress) {
-	goesOn := func(p progress) bool { return p.stage != stopped && p.stage != done }
-	if len(all) == 0 || slices.ContainsFunc(all, goesOn) {
+	if len(all) == 0 || len(unfinished(all)) > 0 {
 		u.Console.Line("")
 		u.Console.Line("Neither the servers nor the workers need the command to go on.")
 		u.Console.Line("Run the same command again to follow it.")

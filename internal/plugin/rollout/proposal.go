@@ -29,12 +29,22 @@ type proposal struct {
 // writes returns the fields that the command would set, and the groups that it would let follow.
 func (p *proposal) writes() (servers []field, groups []*workers.Group) {
 	for _, c := range p.clusters {
-		if f := c.serverField(); f.value != p.target.String() {
+		if f, isPending := c.pendingField(p.target); isPending {
 			servers = append(servers, f)
 		}
 		groups = append(groups, c.withoutConsent(p.target)...)
 	}
 	return servers, groups
+}
+
+// goesBack reports whether each cluster that gets the version ends an upgrade with it.
+func (p *proposal) goesBack() bool {
+	for _, c := range p.checks {
+		if !c.GoesBack {
+			return false
+		}
+	}
+	return len(p.checks) > 0
 }
 
 // inFiles returns the fields of a cluster that a manifest of the user would set back. Admission refuses that for the
@@ -84,6 +94,9 @@ func (p *proposal) write(console *operate.Console) error {
 	} else if err != nil {
 		console.Line("")
 		console.Line("Follow the advice, or accept a finding with --skip CHECK.")
+		if !p.goesBack() {
+			writeWaysBack(console, p.clusters)
+		}
 	}
 	if len(p.clusters) > 1 { // the first line may have left the screen
 		console.Line("")
@@ -102,7 +115,8 @@ func (p *proposal) write(console *operate.Console) error {
 func (p *proposal) unlimited() int {
 	n := 0
 	for _, c := range p.clusters {
-		if _, isNew := p.checks[c.key]; isNew && c.plane.Status.RolloutsUnlimited && c.plane.Status.Wave == nil {
+		_, isNew := p.checks[c.key]
+		if spreads := isNew && !c.goesBack; spreads && c.plane.Status.RolloutsUnlimited && c.plane.Status.Wave == nil {
 			n++
 		}
 	}
@@ -125,6 +139,8 @@ func (p *proposal) headline() (string, error) {
 	switch {
 	case len(p.instructions()) > 0:
 		return "Needs you: another tool owns the version" + unchanged, ErrNeedsOperator
+	case p.goesBack():
+		return fmt.Sprintf("Ready to take %s back to %s.", subject, p.target), nil
 	case len(servers) > 0:
 		return fmt.Sprintf("Ready to upgrade %s to %s.", subject, p.target), nil
 	case len(groups) > 0:
@@ -154,7 +170,8 @@ func (p *proposal) writeCluster(console *operate.Console, c *cluster) {
 		console.Field("Cluster", "%s", c.key)
 		console.Field("Servers", "%s has the version", c.serverField().title)
 	} else {
-		console.Field("Cluster", "%s, from %s", c.key, c.serverField().value)
+		from, _ := c.pendingField(p.target)
+		console.Field("Cluster", "%s, from %s", c.key, from.value)
 		console.Field("Checks", "%s", checked.Count())
 		console.Lines(checked.Findings())
 		if plan := p.plans[c.key]; plan.Settled {
@@ -183,6 +200,8 @@ func serversText(plan check.Plan, servers int32) string {
 		parts = append(parts, fmt.Sprintf("%d changed in place", plan.InPlace))
 	}
 	switch {
+	case len(parts) == 0 && plan.LosesHosts:
+		return "only the servers with another version are removed"
 	case len(parts) == 0:
 		return "no server changes"
 	case servers > 1:

@@ -8,6 +8,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/operate"
@@ -43,6 +44,8 @@ type Upgrade struct {
 
 	// began is when the command began to follow.
 	began time.Time
+	// checked are the results of the checks.
+	checked map[client.ObjectKey]check.Cluster
 }
 
 func (u *Upgrade) target() version.Version { return u.Checks.Target }
@@ -58,16 +61,18 @@ func (u *Upgrade) Run(ctx context.Context, keys []client.ObjectKey) error {
 		if missing := c.missing(); missing != "" {
 			return errors.New(missing)
 		}
-		for _, g := range c.groups {
-			if course, reason := c.courseOf(g, u.target()); course == workers.InvalidConsent {
-				return fmt.Errorf("nothing is changed: %s of cluster %s %s", g.Title(), c.key, reason)
-			}
-		}
 	}
 	sortByWave(clusters)
 	p, err := u.propose(ctx, clusters)
 	if err != nil {
 		return err
+	}
+	for _, c := range clusters {
+		for _, g := range c.groups {
+			if course, reason := c.courseOf(g, u.target()); course == workers.InvalidConsent {
+				return fmt.Errorf("nothing is changed: %s of cluster %s %s", g.Title(), c.key, reason)
+			}
+		}
 	}
 	if err := u.tryWrites(ctx, p); err != nil {
 		return err
@@ -86,7 +91,7 @@ func (u *Upgrade) propose(ctx context.Context, clusters []*cluster) (*proposal, 
 	p := &proposal{target: u.target(), clusters: clusters, checks: map[client.ObjectKey]check.Cluster{}, plans: map[client.ObjectKey]check.Plan{}}
 	var unchecked []client.ObjectKey
 	for _, c := range clusters {
-		if c.serverField().value != p.target.String() {
+		if _, isPending := c.pendingField(p.target); isPending {
 			unchecked = append(unchecked, c.key)
 		}
 	}
@@ -94,6 +99,10 @@ func (u *Upgrade) propose(ctx context.Context, clusters []*cluster) (*proposal, 
 		key := client.ObjectKey{Namespace: facts.Namespace, Name: facts.Name}
 		p.checks[key] = check.Judge(u.Checks, facts)
 		p.plans[key] = facts.Plan.Value
+	}
+	u.checked = p.checks
+	for _, c := range clusters {
+		c.goesBack = u.checked[c.key].GoesBack
 	}
 	if ctx.Err() != nil {
 		return nil, errInterrupted
@@ -124,10 +133,19 @@ func (u *Upgrade) set(ctx context.Context, c *cluster, options ...client.PatchOp
 			return err
 		}
 	}
-	if f := c.serverField(); f.value != u.target().String() {
+	for _, g := range c.withStaleConsent(u.target()) {
+		if err := annotate(ctx, u.Client, g.Object, controlplanev1.FollowServersAnnotation, nil, nil, options...); err != nil {
+			return fmt.Errorf("failed to annotate %s: %w%s", g.Title(), err, hint(err))
+		}
+	}
+	switch f, isPending := c.pendingField(u.target()); {
+	case !isPending:
+		return nil
+	case c.goesBack && c.object.Spec.Topology.IsDefined():
+		return c.setTopologyBack(ctx, u.Client, u.target(), options...)
+	default:
 		return f.set(ctx, u.Client, u.target(), options...)
 	}
-	return nil
 }
 
 // begin asks the user, and then sets the version of all clusters, the earliest wave first.
@@ -140,7 +158,11 @@ func (u *Upgrade) begin(ctx context.Context, p *proposal) error {
 		return nil
 	}
 	if !u.Yes {
-		if err := u.Console.Confirm(ctx, "Upgrade now?"); err != nil {
+		question := "Upgrade now?"
+		if p.goesBack() {
+			question = "Go back now?"
+		}
+		if err := u.Console.Confirm(ctx, question); err != nil {
 			return fmt.Errorf("nothing is changed: %w", err)
 		}
 	}

@@ -83,8 +83,19 @@ func (v *view) ofOne(p progress) frame {
 		if len(p.leftOut) > 0 {
 			f.headline = fmt.Sprintf("The upgrade to %s is complete, except for %s.", v.target, explain.Plural(len(p.leftOut), "worker group"))
 		}
+		if p.goesBack {
+			f.headline = fmt.Sprintf("The servers are back at %s.", v.target)
+		}
 	case upgradingServers, upgradingWorkers:
 		f.headline = fmt.Sprintf("Upgrading the %s. Nothing needs you.", p.stage)
+		if p.goesBack && p.stage == upgradingServers {
+			f.headline = "Taking the servers back. Nothing needs you."
+		}
+	case needsOperator:
+		// In a terminal, the command keeps watching, and so does not reach the lines at its end.
+		if command := p.wayBack(v.console); command != "" && v.console.IsLive() {
+			f.foot = append(f.foot, wayBackHeading, "  "+command)
+		}
 	default:
 	}
 	role := func(m clusterv1.Machine) string {
@@ -121,6 +132,10 @@ func (v *view) ofMany(all []progress) frame {
 	if n := numbers[stopped] + numbers[needsOperator]; n > 0 {
 		end = fmt.Sprintf("Needs you: %s (!).", explain.Plural(n, "cluster"))
 	}
+	canGoBack := func(p progress) bool { return p.stage == needsOperator && p.wayBack(v.console) != "" }
+	if v.console.IsLive() && slices.ContainsFunc(all, canGoBack) {
+		f.foot = []string{"Ctrl-C prints the command that takes each cluster back."}
+	}
 	f.headline = fmt.Sprintf("%d of %d clusters have %s. %s", numbers[done], len(all), v.target, end)
 	return f
 }
@@ -153,7 +168,7 @@ func (v *view) log(f frame) {
 		write(r.cells[0], strings.TrimSpace(strings.Join(r.cells, " ")+" "+r.message))
 	}
 	write("the headline", f.headline)
-	write("the foot", oneLine(strings.Join(f.foot, " ")))
+	write("the foot", screen.Wrap("", strings.Join(f.foot, " "), 0)[0])
 }
 
 // draw replaces the last frame. The frame never scrolls, so the rows in which nothing happens go first.
@@ -230,5 +245,3 @@ const (
 	gap       = "  "
 	leastName = 12
 )
-
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -29,7 +29,7 @@ func (r *reader) expiries(ctx context.Context) []check.Expiry {
 		if !recorded {
 			at = m.Status.CertificatesExpiryDate.Time // the user may lack the permission for the RKE2Config
 		}
-		expiry := check.Expiry{Subject: "the certificate of Machine " + name, At: fact(at, nil)}
+		expiry := check.Expiry{Subject: "the certificate of Machine " + name, Machine: name, At: fact(at, nil)}
 		if at.IsZero() {
 			expiry.At = fact(at, errors.New("the manager has not recorded a date"))
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/internal/version"
 	admission "github.com/drover-project/drover/internal/webhook/admission/controlplane"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
@@ -64,6 +65,7 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 	var servers []forecast.Server
 	f.Plan, servers = r.plan(ctx, seen)
 	f.Observation = seen.Observation
+	f.Asked = r.asked()
 	f.Step = r.step()
 	f.Doubtful = append(keys.Describe(r.scope.Cluster, r.stored), fleet.Notes(r.stored)...)
 
@@ -113,6 +115,16 @@ func (r *reader) observe(ctx context.Context) (*inspect.Seen, error) {
 	return seen, err
 }
 
+// asked returns the version that the target replaces. A topology may not have passed its version on yet.
+func (r *reader) asked() version.Version {
+	text := r.stored.Spec.Version
+	if topology := &r.scope.Cluster.Spec.Topology; topology.IsDefined() && topology.Version != r.Target.String() {
+		text = topology.Version
+	}
+	asked, _ := version.Parse(text)
+	return asked
+}
+
 func (r *reader) withVersion(release string) *controlplanev1.RKE2ControlPlane {
 	cp := r.stored.DeepCopy()
 	cp.Spec.Version = release
@@ -143,7 +155,7 @@ func (r *reader) plan(ctx context.Context, seen *inspect.Seen) (model.Fact[check
 	p := check.Plan{
 		Paused: outlook.Paused, Waits: outlook.Waits, Settled: outlook.Settled,
 		Gates: outlook.Gates, ClosedWindow: outlook.ClosedWindow, Wave: outlook.Wave,
-		Replaced: outlook.Totals.Replaced, InPlace: outlook.Totals.ChangedInPlace,
+		Replaced: outlook.Totals.Replaced, InPlace: outlook.Totals.ChangedInPlace, LosesHosts: losesHosts(outlook.Servers),
 	}
 	if outlook.Confirmation != nil {
 		p.Waits = append(p.Waits, *outlook.Confirmation)
@@ -154,7 +166,33 @@ func (r *reader) plan(ctx context.Context, seen *inspect.Seen) (model.Fact[check
 	case outlook.Settled && outlook.HoldsOperation() && outlook.Confirmation == nil:
 		p.Doubt = "the manager holds an operation for a cause that the plugin can't see: run kubectl drover explain"
 	}
+	for i, gate := range p.Gates {
+		if gate.NeedsOperator && r.followsCanary(ctx, gate) {
+			p.Gates[i].NeedsOperator = false
+		}
+	}
 	return fact(p, err), outlook.Servers
+}
+
+func losesHosts(servers []forecast.Server) bool {
+	has := func(method forecast.Method) bool {
+		return slices.ContainsFunc(servers, func(s forecast.Server) bool { return s.Method == method })
+	}
+	return has(forecast.Replacement) && !has(forecast.InPlace) && !has(forecast.None)
+}
+
+// followsCanary reports whether the target may end the stop of a wave: the cluster gives up its version for the one that
+// the canary has, or gets with the same command. The manager decides whether the stop really ends.
+func (r *reader) followsCanary(ctx context.Context, gate model.Wait) bool {
+	if len(gate.Blockers) == 0 || gate.Blockers[0].Kind != model.BlockerEarlierWave || r.asked() == r.Target {
+		return false
+	}
+	namespace, name, isNamed := strings.Cut(gate.Blockers[0].Name, "/")
+	canary := &controlplanev1.RKE2ControlPlane{}
+	if !isNamed || r.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, canary) != nil {
+		return false
+	}
+	return canary.Spec.Version == r.Target.String() || slices.Contains(r.Together, namespace+"/"+fleet.ClusterOf(canary).Name)
 }
 
 // ofCluster selects the objects of the Cluster in the management cluster.

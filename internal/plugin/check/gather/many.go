@@ -16,6 +16,10 @@ const concurrency = 32
 
 // Many returns the Facts of each cluster as soon as they are read. open returns the session for a cluster.
 func Many(ctx context.Context, clusters []client.ObjectKey, open func(client.ObjectKey) (*inspect.Session, error), o check.Options) iter.Seq[check.Facts] {
+	o.Together = nil
+	for _, key := range clusters {
+		o.Together = append(o.Together, key.String())
+	}
 	return func(yield func(check.Facts) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
