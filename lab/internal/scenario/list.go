@@ -39,7 +39,7 @@ func All() []harness.Scenario {
 		rotation.Three, inplace.PatchThree, rotation.One, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout, move.Stopped,
 		move.RestoredStale, move.Restored,
-		rollout.WorkersFollow, restore.WithWorkers, rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
+		rollout.WorkersFollow, restore.WithWorkers, rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass, rollout.MistypedVersion,
 		site.RebootThree, site.MinorRollsBack, site.RestoreLocal, site.RollbackOnSmallDisk, site.RebootSingle, site.WorkerCertificates,
 		sshhosts.Guide, teams.Two,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,

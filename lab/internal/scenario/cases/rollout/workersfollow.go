@@ -126,12 +126,7 @@ func (f *followers) upgrade(version string) string {
 
 // awaitUpgraded waits until a cluster is settled, and records that its only worker has a version by then.
 func (f *followers) awaitUpgraded(ctx context.Context, c *harness.Cluster, version string) {
-	c.WaitNone(ctx, c.Spec.Name+" to settle with "+version, func(ctx context.Context) []string {
-		if v := verdictOf(ctx, c); v.State != controlplanev1.VerdictSettled {
-			return []string{fmt.Sprintf("%s: %s", v.State, v.Message)}
-		}
-		return nil
-	})
+	awaitSettled(ctx, c)
 	var runs []string
 	for _, m := range c.Workers(ctx) {
 		if m.Status.NodeInfo != nil {
