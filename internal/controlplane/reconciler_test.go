@@ -232,7 +232,7 @@ func TestForeignMachinesStopEverythingNew(t *testing.T) {
 	lost.Spec.Bootstrap = clusterv1.Bootstrap{DataSecretName: ptr.To("lost")}
 	w.create(lost)
 	w.controlPlane()
-	w.awaitCondition(controlplanev1.ScalingUpCondition, metav1.ConditionTrue, "Machines lost of Cluster demo are", "not controlled by this control plane")
+	w.awaitCondition(controlplanev1.ScalingUpCondition, metav1.ConditionTrue, "Machine lost is a server that the control plane does not own")
 	w.g.Expect(w.machines()).To(HaveLen(1))
 	w.g.Expect(w.secret("demo-ca")).To(BeNil())
 

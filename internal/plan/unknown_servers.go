@@ -114,7 +114,7 @@ func (v *view) otherServerRuns(what string) (model.Wait, bool) {
 	}
 	w := unknownServersWait(servers, what)
 	for i := range w.Blockers {
-		w.Blockers[i].Unblock = "give the server a Machine of the control plane, or stop the server if you do not need its data"
+		w.Blockers[i].Unblock = "stop the server only if you do not need its data; otherwise give the server a Machine of the control plane"
 	}
 	return w, true
 }

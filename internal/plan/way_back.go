@@ -7,6 +7,11 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// WayBack returns the command that ends an unfinished upgrade. running is the version that the servers run.
+func WayBack(namespace, cluster, running string) string {
+	return fmt.Sprintf("kubectl drover upgrade %s -n %s --version %s", cluster, namespace, running)
+}
+
 // withWayBack adds the command that ends a failed upgrade to a wait that a change of the spec ends.
 func (v *view) withWayBack(w model.Wait) model.Wait {
 	isRoutine := w.Cause == model.CauseQueue || w.Cause == model.CauseWave || w.Cause == model.CauseHealth
@@ -15,7 +20,7 @@ func (v *view) withWayBack(w model.Wait) model.Wait {
 	}
 	if previous := v.versionOfServers(); previous != "" {
 		w.Blockers = slices.Clone(w.Blockers)
-		w.Blockers[0].Unblock += fmt.Sprintf("; to go back: kubectl drover upgrade %s -n %s --version %s", v.Cluster.Name, v.ControlPlane.Namespace, previous)
+		w.Blockers[0].Unblock += "; to go back, run " + WayBack(v.ControlPlane.Namespace, v.Cluster.Name, previous)
 	}
 	return w
 }

@@ -53,7 +53,7 @@ func TestHealthyControlPlane(t *testing.T) {
 
 	g.Expect(observed.Now.IsZero()).To(BeFalse())
 	g.Expect(observed.ControlPlane).To(Equal(model.ControlPlane{
-		Namespace: "demo", Name: "cp", Replicas: 3, MaxSurge: 1, Version: clustertest.Version,
+		Namespace: "demo", Name: "cp", Replicas: 3, MaxSurge: 1, Version: clustertest.Version, UnmanagedServers: []string{},
 		Initialized: true, ExcludeFromLoadBalancers: true, LoadBalancerSettle: 5 * time.Second, Remediation: model.RemediationPolicy{MinHealthyPeriod: time.Hour},
 	}))
 	g.Expect(observed.Cluster.Endpoint).To(Equal("10.0.0.100:6443"))

@@ -3,17 +3,12 @@ package check
 // The checks protect a working cluster from a new release. This file keeps them from blocking the end of a failed upgrade.
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/version"
 )
-
-// WayBack returns the command that ends an unfinished upgrade. running is the version that the servers run.
-func WayBack(namespace, name string, running version.Version) string {
-	return fmt.Sprintf("kubectl drover upgrade %s -n %s --version %s", name, namespace, running)
-}
 
 // goesBack reports whether the target is what the servers run, and ends an upgrade to a later version.
 func (u *upgrade) goesBack() bool {
@@ -94,7 +89,7 @@ func recorded(m model.Machine) version.Version {
 func (u *upgrade) joinAdvice(m model.Machine) string {
 	const advice = "wait for the current change: see kubectl drover explain"
 	if lowest := Lowest(&u.Observation); recorded(m).Compare(lowest) > 0 {
-		return advice + "; to go back, run " + WayBack(u.Namespace, u.Name, lowest)
+		return advice + "; to go back, run " + plan.WayBack(u.Namespace, u.Name, lowest.String())
 	}
 	return advice
 }

@@ -11,7 +11,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/workers"
-	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -32,7 +32,7 @@ func (c *cluster) wayBack(console *operate.Console) string {
 	if err != nil || !isLater(c.serverField().value, running) {
 		return ""
 	}
-	command := check.WayBack(c.key.Namespace, c.key.Name, running)
+	command := plan.WayBack(c.key.Namespace, c.key.Name, running.String())
 	if !console.CanAsk() {
 		command += " --yes"
 	}

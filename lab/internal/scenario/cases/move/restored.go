@@ -50,7 +50,7 @@ func playRestored(ctx context.Context, r *harness.Run) {
 	harness.Create(ctx, r.Management, rotations.Object(c, rotationName, rotations.JoinToken))
 	awaitRotation(ctx, c)
 	harness.Require(r.WaitFor(ctx, "every condition to be known", c.Settled))
-	before := c.Picture(ctx)
+	before := pictureAtRest(ctx, c)
 
 	takeBackup(ctx, c).restore(ctx, c)
 	c.WaitNone(ctx, "the status and the owners of all objects", func(ctx context.Context) []string {
@@ -177,4 +177,18 @@ func removeByHand(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine)
 	})
 	c.KillHost(ctx, m)
 	c.Annotate(ctx, c.PlaneAt(harness.ControlPlaneKind.Version), controlplanev1.UnmanagedServersAnnotation, nil)
+}
+
+// pictureAtRest waits until all conditions have followed the restarts of a rotation.
+func pictureAtRest(ctx context.Context, c *harness.Cluster) (p *harness.Picture) {
+	c.WaitNone(ctx, "all objects to be ready", func(ctx context.Context) (unready []string) {
+		p = c.Picture(ctx)
+		for key, status := range p.Status() {
+			if strings.Contains(status, "False NotReady") || strings.Contains(status, "False NotAvailable") {
+				unready = append(unready, key)
+			}
+		}
+		return unready
+	})
+	return p
 }
