@@ -42,7 +42,7 @@ func TestObjectsOfABackupAreAdoptedAndCompared(t *testing.T) {
 	lost.OwnerReferences = nil
 	w.g.Expect(api.Patch(w.ctx, lost, client.MergeFrom(&m))).To(Succeed())
 
-	w.g.Eventually(func() controlplanev1.Verdict { return w.get().Status.Verdict }).WithTimeout(patience).Should(And(
+	w.g.Eventually(func() *controlplanev1.Verdict { return w.get().Status.Verdict }).WithTimeout(patience).Should(And(
 		HaveField("State", controlplanev1.VerdictNeedsOperator), HaveField("Rule", plan.CompareBackupWithCluster),
 		HaveField("Message", ContainSubstring("the servers refuse the token of Secret demo-token"))))
 	isOwnedBy := func(kind string) OmegaMatcher {

@@ -38,7 +38,7 @@ func TestRunbookOfAWait(t *testing.T) {
 		{plan.ReplaceUnhealthyServer, model.CauseConfirmation, "RepairServer CorrectBlocker", "single-server.md#the-server-is-unhealthy"},
 		{plan.ReplaceUnhealthyServer, model.CauseFailing, "ChangeSpec CheckInfrastructure", "change-fails.md#a-new-server-does-not-work"},
 		{plan.WaitForJoinBeforeRelease, model.CauseWork, "", "several-deleted.md"},
-		{plan.NeverReinitializeCluster, model.CauseFailed, "Rebuild", "quorum-lost.md"},
+		{plan.NeverReinitializeCluster, model.CauseFailed, "Rebuild", "management-backup.md#no-machine-exists"},
 
 		{plan.JoinOneServerAtATime, model.CauseJoin, "CheckInfrastructure ChangeSpec", "server-does-not-join.md#the-machine-gets-no-host"},
 		{plan.KeepQuorum, model.CauseJoin, "RepairServer ChangeSpec", "server-does-not-join.md"},

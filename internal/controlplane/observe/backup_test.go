@@ -39,8 +39,9 @@ func TestRestoredMachineWithoutItsInfrastructure(t *testing.T) {
 func TestServerWithoutAMachineAndWithoutMembers(t *testing.T) {
 	g := NewWithT(t)
 	w := clustertest.New(t, 0)
-	w.ControlPlane.Spec.ServerConfig.ExternalDatastoreSecret = &corev1.ObjectReference{Name: "db"}
-	g.Expect(w.Management.Update(t.Context(), w.ControlPlane)).To(Succeed())
+	cp := w.Scope().ControlPlane
+	cp.Spec.ServerConfig.ExternalDatastoreSecret = &corev1.ObjectReference{Name: "db"}
+	g.Expect(w.Management.Update(t.Context(), cp)).To(Succeed())
 	w.AddServer(0)
 	newer := clustertest.Node("n7")
 	newer.Annotations = map[string]string{clusterv1.MachineAnnotation: "m7"}
@@ -69,7 +70,7 @@ func TestSilenceOfAMemberHasItsOwnClock(t *testing.T) {
 	g.Expect(w.Workload.Delete(t.Context(), clustertest.Pod("kube-scheduler", "n2"))).To(Succeed())
 	after(0)
 	after(20 * time.Second)
-	w.Etcd.Hide("n2")
+	w.Etcd.Kill(w.Etcd.Members[2])
 	after(20 * time.Second)
 	m, member := after(20 * time.Second)
 	g.Expect([]time.Duration{m.UnhealthyFor, member.SilentFor}).To(Equal([]time.Duration{time.Minute, 20 * time.Second}))
@@ -78,9 +79,10 @@ func TestSilenceOfAMemberHasItsOwnClock(t *testing.T) {
 func TestKnownCausesStandInTheWaitOfAFirstServer(t *testing.T) {
 	g := NewWithT(t)
 	w := clustertest.New(t, 0)
-	w.Cluster.Spec.ClusterNetwork.Pods.CIDRBlocks = []string{"fd00:42::/56", "10.42.0.0/16"}
-	w.Cluster.Spec.ClusterNetwork.Services.CIDRBlocks = []string{"fd00:43::/112", "10.43.0.0/16"}
-	g.Expect(w.Management.Update(t.Context(), w.Cluster)).To(Succeed())
+	cluster := w.Scope().Cluster
+	cluster.Spec.ClusterNetwork.Pods.CIDRBlocks = []string{"fd00:42::/56", "10.42.0.0/16"}
+	cluster.Spec.ClusterNetwork.Services.CIDRBlocks = []string{"fd00:43::/112", "10.43.0.0/16"}
+	g.Expect(w.Management.Update(t.Context(), cluster)).To(Succeed())
 	m := w.AddServer(0)
 	m.Status.NodeRef.Name = ""
 	g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -33,7 +34,7 @@ var RestoredStale = harness.Scenario{
 
 const (
 	compareRule  = "compare_backup_with_cluster"
-	laterVersion = "v1.36.4+rke2r1"
+	laterVersion = harness.VersionMinor
 	rotationName = "new-token"
 )
 
@@ -179,16 +180,14 @@ func removeByHand(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine)
 	c.Annotate(ctx, c.PlaneAt(harness.ControlPlaneKind.Version), controlplanev1.UnmanagedServersAnnotation, nil)
 }
 
-// pictureAtRest waits until all conditions have followed the restarts of a rotation.
+// pictureAtRest waits until Cluster API has followed the restarts of a rotation in all statuses.
 func pictureAtRest(ctx context.Context, c *harness.Cluster) (p *harness.Picture) {
-	c.WaitNone(ctx, "all objects to be ready", func(ctx context.Context) (unready []string) {
+	c.WaitNone(ctx, "all statuses to stay as they are", func(ctx context.Context) []string {
 		p = c.Picture(ctx)
-		for key, status := range p.Status() {
-			if strings.Contains(status, "False NotReady") || strings.Contains(status, "False NotAvailable") {
-				unready = append(unready, key)
-			}
-		}
-		return unready
+		_, changed := c.Run.Watch(ctx, 20*time.Second, func(ctx context.Context) ([]string, error) {
+			return harness.Diff(p.Status(), c.Picture(ctx).Status()), nil
+		})
+		return changed
 	})
 	return p
 }
