@@ -47,11 +47,11 @@ explain, members and plan wait 2 seconds for each request, unless you set --work
 While the restore is in progress, explain prints "down as expected" instead of the connection
 errors, which -o json keeps. The same applies while the only server restarts for a change in place,
 until the restart is overdue.`, exitCodes(map[int]string{
-		0:           "The control plane matches its spec, and all servers are healthy. There may be warnings.",
+		0:           "The control plane matches its spec, and all servers are healthy. There is no warning.",
 		exitFailure: "The command has failed: no connection, no such cluster, or a missing permission.",
 		exitInProgress: "In progress: nothing needs you yet. A drain without progress, or an action that keeps failing, gives 4 after 5 minutes. " +
 			"The wait for a maintenance window or a rollout slot can last for days.",
-		exitBlocked: "Blocked or paused. You have to act.",
+		exitBlocked: "The first line begins with \"Needs you\": the control plane is blocked or paused, or has a warning.",
 	}))
 }
 
@@ -82,7 +82,7 @@ func (e *explaining) once(ctx context.Context, s *inspect.Session, out io.Writer
 	if err := e.output.write(out, explanationWithPreviousKeys(result)); err != nil {
 		return err
 	}
-	return outcome(result.State)
+	return outcome(result.Outcome())
 }
 
 // outcome returns the error with the exit code of a state.
@@ -120,7 +120,7 @@ func (e *explaining) follow(ctx context.Context, s *inspect.Session, out io.Writ
 				_, _ = io.WriteString(out, text)
 			}
 		default:
-			last = outcome(result.State)
+			last = outcome(result.Outcome())
 			if now := essence(result); terminal || now != before {
 				before = now
 				if err := e.draw(out, result, terminal); err != nil {

@@ -48,6 +48,24 @@ func (j *judge) ofContact() []concern {
 	return []concern{j.forContact(c)}
 }
 
+// ofEndpoint returns an endpoint that leads nowhere although a server or etcd responds. The planner waits for the
+// endpoint only before a change.
+func (j *judge) ofEndpoint() []concern {
+	if !j.shouldServe() || j.lostContact() || !j.isIdle() {
+		return nil
+	}
+	hasNode := func(m model.Machine) bool { return m.NodeName != "" }
+	isRead := func(m model.Machine) bool { return m.Node.Known }
+	readsNoNode := slices.ContainsFunc(j.s.Machines, hasNode) && !slices.ContainsFunc(j.s.Machines, isRead)
+	if j.s.Cluster.EndpointOutage == nil && !readsNoNode {
+		return nil
+	}
+	c := newConcern(model.CauseEndpoint, plan.WaitForEndpoint, "no Node can be read through the control-plane endpoint "+j.s.Cluster.Endpoint, model.RemedyReconnect)
+	c.patience = model.FailureAfter
+	c.neverStalls = true // the cause may be the network of the manager
+	return []concern{c}
+}
+
 // IsRefusal reports whether the Message is why Drover does not accept the kubeconfig or a reply.
 func (v Verdict) IsRefusal() bool {
 	return v.Cause == model.CauseUnreachable && v.Rule == plan.RequireHealthyControlPlane && slices.Contains(v.Remedies, model.RemedyCorrectBlocker)

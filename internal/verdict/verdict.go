@@ -1,5 +1,5 @@
-// Package verdict decides whether a control plane is settled, progresses, waits as planned or needs an operator.
-// Conditions, events, metrics and the kubectl plugin display the result. The planner never reads it.
+// Package verdict decides what a control plane does, and whether it is settled, progresses, waits as planned or needs an
+// operator. Conditions, events, metrics and the kubectl plugin display the result. The planner never reads it.
 //
 // The package is pure. What Judge has to remember is part of its result, which the manager keeps in the status.
 package verdict
@@ -31,6 +31,8 @@ const (
 // Verdict is what all views show.
 type Verdict struct {
 	State State `json:"state"`
+	// Activity is the work that the control plane has. It is empty in the status of an earlier release.
+	Activity Topic `json:"activity,omitzero"`
 	// Cause, Rule and Message describe the most urgent problem, or else the first wait.
 	Cause   model.WaitCause `json:"cause,omitzero"`
 	Rule    string          `json:"rule,omitzero"`
@@ -102,7 +104,7 @@ func Judge(in Input) Result {
 		*w, unavailable[i].wait = *unavailable[i].wait, w
 	}
 	out.NewServer = j.followNewServer()
-	concerns := slices.Concat(j.ofEtcd(), j.ofRefusal(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(ofPlanner), j.ofRestarts(), j.ofServers(), j.ofContact())
+	concerns := slices.Concat(j.ofEtcd(), j.ofRefusal(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(ofPlanner), j.ofRestarts(), j.ofEndpoint(), j.ofServers(), j.ofContact())
 	concerns = slices.Concat(concerns, j.ofWaits(ofWorkers[:len(stranded)]), unavailable) // last, so that a worker hides no other problem
 	out.Timers = j.timers(concerns)
 
@@ -136,7 +138,13 @@ func Judge(in Input) Result {
 		out.Stalled = j.Last.Stalled || !j.now.Before(out.StallsAt)
 		out.recheckAfter(out.StallsAt.Sub(j.now))
 	}
+	j.describe(&out.Verdict)
 	return out
+}
+
+// describe adds the work to a Verdict.
+func (j *judge) describe(v *Verdict) {
+	v.Activity = j.activity(v.Cause)
 }
 
 type judge struct {
@@ -224,19 +232,12 @@ func mostUrgent(problems []Verdict) Verdict {
 	})
 }
 
-// lastVerdictHolds reports whether the observation says nothing new: the cluster or its endpoint is unreachable
-// for a moment, or a retry is about to begin.
+// lastVerdictHolds reports whether a problem may last although the observation does not show it: the cluster or its
+// endpoint is unreachable, or a retry is about to begin. Settled never holds, because that needs evidence.
 func (j *judge) lastVerdictHolds() bool {
-	switch j.Last.State {
-	case Settled:
-		return j.lostContact() && j.s.MatchesSpec() && j.s.Rotation == nil
-	case NeedsOperator:
-		retries := j.Decision.Action != nil && j.Decision.Rule == j.Last.Rule && j.Last.Cause == model.CauseFailing
-		isInterrupted := isTask(j.Last.Cause) && j.awaitsConnection()
-		return retries || isInterrupted || j.lostContact()
-	default:
-		return false
-	}
+	retries := j.Decision.Action != nil && j.Decision.Rule == j.Last.Rule && j.Last.Cause == model.CauseFailing
+	isInterrupted := isTask(j.Last.Cause) && j.awaitsConnection()
+	return j.Last.State == NeedsOperator && (retries || isInterrupted || j.lostContact())
 }
 
 func (j *judge) withoutProblem(concerns []concern) Verdict {

@@ -27,11 +27,18 @@ type WaitCause string
 // +kubebuilder:validation:MaxLength=63
 type WaitRemedy string
 
-// Verdict reports whether a control plane needs an operator.
+// Verdict reports what a control plane does, and whether it needs an operator.
 type Verdict struct {
 	// state is the verdict in one word.
 	// +required
 	State VerdictState `json:"state"`
+
+	// activity is the work that the control plane has, also while that work waits: Deleting, Restoring, Provisioning,
+	// Repairing, Rotating, PreparingRotation, Rebooting, RenewingWorkers, RollingOut, ScalingUp, ScalingDown, Starting or
+	// Idle. A later release may add values.
+	// +optional
+	// +kubebuilder:validation:MaxLength=63
+	Activity string `json:"activity,omitempty"`
 
 	// cause is that of the most urgent problem, or else of the first wait.
 	// +optional

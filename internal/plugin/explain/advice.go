@@ -30,10 +30,8 @@ func (e Explanation) advise(in Input, d model.Decision, j judgment, o outage) ad
 		return advice{next: "no action until the pause ends", options: []string{"end the pause: spec.paused of the Cluster, or the annotation cluster.x-k8s.io/paused"}}
 	case o.kind == blockingOutage, o.kind == lostContact && needsAnswer && e.Action == "":
 		return o.advice
-	case e.Verdict != nil:
-		return e.adviseByVerdict(in.Observation, d, j)
 	default:
-		return e.adviseByRule(in.Observation, d, j.waits)
+		return e.adviseByVerdict(in.Observation, d, j)
 	}
 }
 

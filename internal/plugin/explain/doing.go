@@ -7,69 +7,43 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
-const nodeDeleted = "the Node of a server was deleted"
-
-// doing returns the current operation as a phrase.
-func doing(s model.Observation, d model.Decision, e Explanation) string {
-	switch rule := plan.Of(d.Rule); {
-	case s.IsDeleted():
-		return "being deleted"
-	case s.Restore != nil && !s.Restore.Started:
-		return "a restore is requested"
-	case s.Restore != nil:
-		return "restoring data"
-	case !s.ControlPlane.Initialized:
-		return "not started yet"
-	case slices.ContainsFunc(s.Machines, lostNode):
-		return nodeDeleted
-	case s.Rotation.Active():
-		return "rotating " + Subject(s.Rotation.What)
-	case rule.Phrase != "":
-		return rule.Phrase
-	case e.awaitsLastingHealth():
-		return confirming(s, e.Waits[0].Since)
-	case e.Servers.NotBegun && e.Servers.Rollout == 1:
-		return plan.RolloutWaits
-	case rebootsHosts(s, d, e.Servers):
-		return "rebooting hosts"
-	case d.Rule == plan.RenewWorkerCertificates, d.Rule == plan.RebootWorkersAfterServers:
-		return "renewing the certificates of workers"
-	case e.Servers.Rollout > 0, slices.ContainsFunc(s.Machines, model.Machine.Restarting):
-		return "rolling out"
-	case e.Servers.Current-e.Servers.Leaving < e.Servers.Desired:
-		return "scaling up"
-	case e.Servers.Current > e.Servers.Desired && slices.ContainsFunc(s.Machines, isMarked):
-		return "replacing an unhealthy server"
-	case e.Servers.Leaving > 0, e.Servers.Current > e.Servers.Desired:
-		return "scaling down"
-	case e.cause() == model.CauseJoin:
-		return steps[model.CauseJoin]
-	case d.Settled():
-		return withoutChange(e)
-	default:
-		return cmp.Or(string(rule.Activity), "waiting") // a later release can have other rules
-	}
+// phrases describe the activities.
+var phrases = map[verdict.Topic]string{
+	verdict.Deleting: "being deleted", verdict.Restoring: "restoring data", verdict.Provisioning: "not started yet",
+	verdict.Repairing: "replacing an unhealthy server", verdict.PreparingRotation: "a rotation is requested", verdict.Rebooting: "rebooting hosts",
+	verdict.RenewingWorkers: "renewing the certificates of workers", verdict.RollingOut: "rolling out", verdict.ScalingUp: "scaling up",
+	verdict.ScalingDown: "scaling down", verdict.Starting: "a new server is starting",
 }
 
-// rebootsHosts reports whether reboots are the current work: they come after all changes of the servers.
-func rebootsHosts(s model.Observation, d model.Decision, n Servers) bool {
-	hasAllServers := n.Rollout == 0 && n.Leaving == 0 && n.Current == n.Desired
-	return hasAllServers && s.HasRestartAfterChanges() && d.Rule != plan.RenewWorkerCertificates
-}
-
-// withoutChange describes a control plane for which the planner has nothing to do.
-func withoutChange(e Explanation) string {
+// doing returns the activity of the verdict as a phrase, with details for some activities.
+func doing(s model.Observation, d model.Decision, e Explanation, v verdict.Verdict) string {
+	rule, rollsOut := plan.Of(d.Rule), v.Activity == verdict.RollingOut || v.Activity == verdict.Rebooting
 	switch {
-	case e.State == Settled:
+	case v.Activity == verdict.Restoring && !s.Restore.Started:
+		return "a restore is requested"
+	case v.Activity == verdict.Provisioning && s.ControlPlane.Initialized:
+		return phrases[verdict.Starting]
+	case v.Activity == verdict.Rotating, v.Activity == verdict.PreparingRotation && s.Rotation.Active():
+		return "rotating " + Subject(s.Rotation.What)
+	case rollsOut && rule.Phrase != "":
+		return rule.Phrase
+	case rollsOut && e.awaitsLastingHealth():
+		return confirming(s, e.Waits[0].Since)
+	case rollsOut && e.Servers.NotBegun && e.Servers.Rollout == 1:
+		return plan.RolloutWaits
+	case v.Activity != verdict.Idle:
+		return phrases[v.Activity]
+	case !d.Settled():
+		return cmp.Or(string(rule.Activity), "waiting") // a later release can have other rules
+	case v.State == verdict.Settled:
 		return "the servers are ready"
-	case e.Verdict == nil, e.Verdict.Cause == model.CauseUnhealthy:
-		return steps[model.CauseUnhealthy]
-	case isAboutWorkers(e.Verdict.Cause), e.Verdict.Cause == model.CausePrerequisite:
-		return problems[e.Verdict.Cause]
+	case v.Cause == model.CauseUnhealthy:
+		return steps[v.Cause]
 	default:
-		return "finishing"
+		return cmp.Or(problems[v.Cause], "finishing")
 	}
 }
 

@@ -66,6 +66,13 @@ type Summary struct {
 	HasSlot bool
 }
 
+func (s Summary) runbook() string {
+	if len(s.Warnings) == 0 {
+		return ""
+	}
+	return cmp.Or(s.Runbook, model.RunbookIndex)
+}
+
 // Reported is the part of the control plane's status that Explain uses.
 type Reported struct {
 	// Verdict is nil if the status has none.
@@ -80,7 +87,7 @@ type Reported struct {
 	Settled bool
 	// Health are the conditions of etcd and components that are not true.
 	Health []string
-	// QuorumLost is true when the controller has evidence that etcd has no quorum.
+	// QuorumLost is true when a controller that reports no verdict has evidence that etcd has no quorum.
 	QuorumLost bool
 	// AvailableUnknown is true when the controller can't observe whether the control plane works.
 	AvailableUnknown bool
@@ -101,7 +108,7 @@ type Explanation struct {
 	// Warnings and Notes are those of the Summary.
 	Warnings []string `json:"warnings,omitzero"`
 	Notes    []string `json:"notes,omitzero"`
-	// Verdict is the reason of the State, nil during a pause and with a manager that reports no verdict.
+	// Verdict is the reason of the State, nil during a pause.
 	Verdict *verdict.Verdict `json:"verdict,omitzero"`
 	// Doing is the current operation as a phrase.
 	Doing string `json:"doing"`
@@ -220,11 +227,13 @@ func Explain(in Input) Explanation {
 
 	// Whether an operator is needed.
 	j := e.judge(in, d, objects)
-	outage := outageOf(in, j.state)
-	e.State = j.stateIn(outage)
-	e.Verdict = j.verdict
-	e.NeedsOperator = e.State == Blocked || e.State == Paused || len(e.Warnings) > 0
-	e.Runbook = cmp.Or(e.runbook(d, outage), in.Summary.Runbook)
+	answer := verdict.Facts{Verdict: j.verdict, IsPaused: len(in.Paused) > 0, WarningRunbook: in.Summary.runbook()}.Answer()
+	e.NeedsOperator, e.Runbook = answer.State == verdict.NeedsOperator, answer.Runbook
+	e.State = Paused
+	if answer.Topic != verdict.Paused {
+		e.State, e.Verdict = cmp.Or(states[j.verdict.State], InProgress), &j.verdict
+	}
+	outage := outageOf(in, j.verdict)
 
 	// What Drover waits for. The advice for the whole cluster can overrule that of a wait.
 	advice := e.advise(in, d, j, outage)
@@ -241,7 +250,7 @@ func Explain(in Input) Explanation {
 
 	// What happens now, and what follows.
 	e.isOutage = outage.kind != noOutage
-	e.Doing = cmp.Or(outage.doing, doing(s, d, e))
+	e.Doing = cmp.Or(outage.doing, doing(s, d, e, j.verdict))
 	e.Next = advice.next
 	e.Options = e.options(s, advice)
 	return e

@@ -100,7 +100,7 @@ func FirstThatFits(texts ...string) string {
 
 // headline says what happens, and whether an operator is needed. The Explanation is Quiet.
 func (e Explanation) headline() string {
-	cannotSee := e.Verdict == nil && slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Rule == "" })
+	cannotSee := slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Rule == "" && w.Cause == model.CausePrerequisite })
 	switch {
 	case e.State == Paused:
 		return "Needs you: the control plane is paused."
@@ -110,13 +110,11 @@ func (e Explanation) headline() string {
 		return "Needs you: you lack a permission, and the manager reports nothing."
 	case e.State == Blocked:
 		return NeedsYou(e.problem())
-	case e.State == Settled && len(e.Warnings) > 0:
+	case e.NeedsOperator:
 		return FirstThatFits("Needs you, at-risk: " + e.Warnings[0] + ".")
 	}
 	doing, end := Capital(e.Doing), ". Nothing needs you."
-	if len(e.Warnings) > 0 {
-		end = ". A warning needs you."
-	} else if !e.isOrdinary() || len(e.UnhealthyComponents)+len(e.UnhealthyMembers) > 0 {
+	if !e.isOrdinary() || len(e.UnhealthyComponents)+len(e.UnhealthyMembers) > 0 {
 		end = ". Nothing needs you yet."
 	}
 	if step := e.step(); step != "" && step != e.Doing {

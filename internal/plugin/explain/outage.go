@@ -7,6 +7,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/quorum"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // outageKind is what an outage means for the advice.
@@ -24,9 +25,9 @@ const (
 
 // outage is a fault of the whole cluster, which is shown in place of the current operation.
 type outage struct {
-	kind           outageKind
-	doing, runbook string
-	advice         advice
+	kind   outageKind
+	doing  string
+	advice advice
 }
 
 // renewsAfterRevert reports whether only the last wait, for a reverted change, needs the operator.
@@ -35,46 +36,48 @@ func renewsAfterRevert(in Input) bool {
 	return len(waits) > 1 && !waits[0].NeedsOperator && waits[len(waits)-1].Rule == plan.NeverRepeatRevertedChange
 }
 
-// outageOf returns the first outage that applies.
-func outageOf(in Input, state State) outage {
+// outageOf returns the first outage that applies. Only the verdict makes an outage need an operator.
+func outageOf(in Input, v verdict.Verdict) outage {
 	s := in.Observation
 	hasStarted := s.ControlPlane.Initialized && len(s.Machines) > 0
 	if !hasStarted || s.IsDeleted() || s.Restore != nil {
 		return outage{}
 	}
-	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
-	case (state == InProgress || renewsAfterRevert(in)) && downForRestart(s):
+	switch alarms := quorum.Alarms(s); {
+	case (v.State != verdict.NeedsOperator || renewsAfterRevert(in)) && downForRestart(s):
 		return outage{kind: notedOutage, doing: "the only server restarts"}
-	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
-		return blocking(quorum.LostMessage, model.RunbookQuorumLost, "Drover continues when more than half of the voters work",
+	case v.Cause == model.CauseQuorumLost:
+		return blocking(quorum.LostMessage, "Drover continues when more than half of the voters work",
 			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts ("+model.Manual+"operate/quorum-lost.md)",
 			"if too many servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)")
-	case s.Etcd.IsFull() && len(alarms) == 1:
-		return blocking("etcd has the alarm "+model.AlarmNoSpace, model.RunbookAlarm, "etcd accepts writes again when no member has the alarm",
+	case v.Cause == model.CauseAlarm && s.Etcd.IsFull() && len(alarms) == 1:
+		return blocking("etcd has the alarm "+model.AlarmNoSpace, "etcd accepts writes again when no member has the alarm",
 			"follow the way out above; do not delete Machines, because a new server gets the same data")
-	case len(alarms) > 0:
-		return blocking("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
+	case v.Cause == model.CauseAlarm && len(alarms) > 0:
+		return blocking("etcd has the alarm "+strings.Join(alarms, ", "), "etcd accepts writes again when all alarms are disarmed",
 			"remove the cause and disarm the alarm ("+model.Manual+"operate/quorum-lost.md#etcd-has-an-alarm)")
-	case in.refusal() != "":
-		return blocking(in.refusal(), model.RunbookUnreachable, "Drover continues when the cause is corrected",
+	case v.IsRefusal():
+		return blocking(v.Message, "Drover continues when the cause is corrected",
 			"correct the kubeconfig, or what the cluster replies ("+model.RunbookUnreachable+"#a-refused-kubeconfig)")
 	case (in.Forbidden || len(in.Denied) > 0) && !in.Reported.AvailableUnknown:
 		// Only a permission is missing.
+	case v.State == verdict.Settled && in.Limited != "":
+		return outage{kind: notedOutage, doing: "the manager reports ready servers"}
 	case !s.WorkloadObserved():
 		return withoutContact("the workload cluster is unreachable")
 	case s.Cluster.EndpointOutage != nil:
 		return outage{kind: notedOutage, doing: "the control-plane endpoint does not respond"}
-	case s.ControlPlane.HasMembers() && !q.Confirmed:
+	case s.ControlPlane.HasMembers() && !quorum.StateOf(s).Confirmed:
 		return withoutContact("the quorum of etcd is unknown")
 	}
 	if slices.ContainsFunc(s.Machines, lostNode) {
-		return outage{kind: notedOutage, doing: nodeDeleted}
+		return outage{kind: notedOutage, doing: "the Node of a server was deleted"}
 	}
 	return outage{}
 }
 
-func blocking(doing, runbook, next string, options ...string) outage {
-	return outage{kind: blockingOutage, doing: doing, runbook: runbook, advice: keepMachines(next, options...)}
+func blocking(doing, next string, options ...string) outage {
+	return outage{kind: blockingOutage, doing: doing, advice: keepMachines(next, options...)}
 }
 
 func withoutContact(doing string) outage {
@@ -83,18 +86,6 @@ func withoutContact(doing string) outage {
 		"check the network, the load balancer, and whether a host has another address ("+model.Manual+"operate/unreachable.md)",
 		"if the servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)",
 	)}
-}
-
-// refusal returns what Drover does not accept, empty for nothing. Only the manager limits replies, and a viewer can't
-// read the kubeconfig.
-func (in Input) refusal() string {
-	if s := in.Observation; s.Cluster.Refusal != "" && !s.WorkloadObserved() {
-		return s.Cluster.Refusal
-	}
-	if v := in.Reported.Verdict; v != nil && v.IsRefusal() {
-		return v.Message
-	}
-	return ""
 }
 
 // downOnPurpose reports whether the workload cluster is not read before its start or during its deletion.

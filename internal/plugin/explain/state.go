@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -16,59 +15,56 @@ var states = map[verdict.State]State{
 	verdict.Settled: Settled, verdict.Progressing: InProgress, verdict.Waiting: InProgress, verdict.NeedsOperator: Blocked,
 }
 
-// judgment is the State, with the waits and blocking objects marked that need the operator.
+// judgment is the verdict, with the waits and blocking objects marked that need the operator.
 type judgment struct {
-	state   State
-	verdict *verdict.Verdict
+	verdict verdict.Verdict
 	waits   []Wait
 	objects []BlockingObject
 	// workerWaits are the warnings about workers that are unavailable, or know no server that stays.
 	workerWaits []model.Wait
 }
 
-// judge finds out whether an operator is needed. It changes the marks of the objects.
+// judge asks for the verdict. It changes the marks of the objects.
 func (e Explanation) judge(in Input, d model.Decision, objects []BlockingObject) judgment {
-	var waits []Wait
-	for _, w := range d.Waits {
-		if w.Rule != plan.OneServerLeavesAtATime {
-			waits = append(waits, Wait{Wait: in.Reported.withEvidence(w), Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why})
-		}
+	r := verdict.Reader{IsStale: in.Reported.Stale, HasWaits: len(in.Reported.Waits) > 0, IsLimited: in.Limited != "", IsForbidden: in.Forbidden}
+	if in.Reported.Verdict != nil {
+		r.Stored = *in.Reported.Verdict
+	} else {
+		r.Stored = e.verdictOfEarlierManager(in, d, objects)
 	}
-	switch {
-	case len(in.Paused) > 0:
-		for i := range objects {
-			objects[i].Stuck = false
-		}
-		return judgment{state: Paused, waits: waits, objects: objects}
-	case in.Reported.Verdict == nil:
-		return e.judgeAsBefore(in.Observation, d, waits, objects)
-	default:
-		return e.judgeByVerdict(in, d, waits, objects)
-	}
-}
-
-// judgeByVerdict follows the manager's verdict, or the plugin's own if that is newer.
-func (e Explanation) judgeByVerdict(in Input, d model.Decision, waits []Wait, objects []BlockingObject) judgment {
-	problems := slices.Clone(e.Health)
+	problems := slices.Concat(e.Health, e.UnhealthyComponents)
 	for _, row := range e.UnhealthyMembers {
 		problems = append(problems, row.label()+" "+row.Health)
 	}
-	own := verdict.Judge(verdict.Input{Observation: in.Observation, Decision: d, Unready: strings.Join(problems, "; ")})
-	v := *in.Reported.Verdict
-	needsOperator := func(w model.Wait) bool { return w.NeedsOperator || in.Reported.same(w).NeedsOperator }
-	if in.Forbidden {
-		v = in.storedVerdict(d)
-	} else if in.overtakes(d, own) {
-		v = own.Verdict
-		needsOperator = func(w model.Wait) bool { return slices.Contains(own.Rules, w.Rule) }
+	result, isOwn := r.Judge(verdict.Input{Observation: in.Observation, Decision: d, Unready: strings.Join(problems, "; ")})
+	j := judgment{verdict: result.Verdict, objects: objects}
+	for _, w := range d.Waits {
+		if w.Rule == plan.OneServerLeavesAtATime {
+			continue
+		}
+		shown := Wait{Wait: in.Reported.withEvidence(w), Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why}
+		isProblem := shown.NeedsOperator || in.Reported.same(w).NeedsOperator || (in.Reported.Verdict == nil && w.Rule == result.Rule)
+		if isOwn {
+			isProblem = slices.Contains(result.Rules, w.Rule)
+		}
+		shown.NeedsOperator = result.State == verdict.NeedsOperator && isProblem
+		j.waits = append(j.waits, shown)
 	}
-	state := cmp.Or(states[v.State], InProgress)
-	for i, w := range waits {
-		waits[i].NeedsOperator = state == Blocked && needsOperator(w.Wait)
+	if len(in.Paused) > 0 {
+		markStuck(in.Observation, nil, objects)
+	} else {
+		markStuck(in.Observation, j.waits, objects)
 	}
-	markStuck(in.Observation, waits, objects)
-	workerWaits := slices.DeleteFunc(own.Waits, func(w model.Wait) bool { return !isAboutWorkers(w.Cause) })
-	return judgment{state: state, verdict: &v, waits: waits, objects: objects, workerWaits: workerWaits}
+	j.workerWaits = slices.DeleteFunc(result.Waits, func(w model.Wait) bool { return !isAboutWorkers(w.Cause) })
+	return j
+}
+
+// Outcome returns the State that has the exit code of the Explanation. A warning needs an operator in every State.
+func (e Explanation) Outcome() State {
+	if e.NeedsOperator {
+		return Blocked
+	}
+	return e.State
 }
 
 // isAboutWorkers reports whether a cause is one that no rule of the planner waits for.
@@ -101,40 +97,6 @@ func concerns(o BlockingObject, w model.Wait) bool {
 	})
 }
 
-// runbook returns the URL of the page about what needs the operator, empty if nothing does.
-func (e Explanation) runbook(d model.Decision, o outage) string {
-	switch {
-	case e.State == Paused:
-		return model.RunbookPause
-	case e.State != Blocked:
-		return ""
-	case e.Verdict != nil:
-		return e.Verdict.Runbook()
-	case o.kind == blockingOutage:
-		return o.runbook
-	default:
-		return runbookWithoutVerdict(d)
-	}
-}
-
-// overtakes reports whether the plugin has seen something that the manager has not reported yet. Otherwise the
-// manager's verdict counts, because only the manager knows how long everything has lasted.
-func (in Input) overtakes(d model.Decision, own verdict.Result) bool {
-	switch reported := in.Reported.Verdict; {
-	case in.Reported.Stale:
-		return true
-	case own.Cause == model.CauseQuorumLost, own.Cause == model.CauseAlarm:
-		return own.Cause != reported.Cause
-	case reported.State == verdict.Settled:
-		return in.Limited == "" || !d.Settled()
-	case reported.Cause == model.CauseHold, reported.Cause == model.CauseConfirmation: // both end without a new spec
-		sameCause := func(w model.Wait) bool { return w.Cause == reported.Cause }
-		return !slices.ContainsFunc(d.Waits, sameCause)
-	default:
-		return false
-	}
-}
-
 // stuckBlockers returns the names of the blockers to mark in a wait that needs an operator. A Machine is left out if a
 // blocking object shows more exactly what needs the operator.
 func stuckBlockers(s model.Observation, w model.Wait, objects []BlockingObject) []string {
@@ -154,17 +116,10 @@ func stuckBlockers(s model.Observation, w model.Wait, objects []BlockingObject) 
 	return all
 }
 
-// awaitsWindowOrSlot reports whether a rule makes the rollout wait for a maintenance window or a rollout slot.
-func awaitsWindowOrSlot(rule string) bool {
-	return rule == plan.WaitForMaintenanceWindow || rule == plan.WaitForRolloutSlot
-}
-
 // lostNode reports whether the Node of a server that stays was deleted.
 func lostNode(m model.Machine) bool {
 	return !m.Deleting && m.NodeName != "" && m.Node.Known && !m.Node.Value.Exists
 }
-
-func isMarked(m model.Machine) bool { return m.Unhealthy != nil }
 
 // unhealthyComponents returns a sentence for each Node and static pod that is
 // not known to be healthy. Members are reported elsewhere.

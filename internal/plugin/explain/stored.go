@@ -12,9 +12,6 @@ import (
 // This file is for an operator who may not read the workload cluster or etcd. The planner and the verdict take what
 // was not read for an outage, so only the manager's stored answer counts.
 
-// nextReport is the message while the status is older than what the operator can see.
-const nextReport = "the next report of the manager"
-
 // needHealth are the causes of the waits that the planner chooses if the health of the servers is unknown.
 var needHealth = []model.WaitCause{model.CauseUnreachable, model.CauseEndpoint, model.CauseUnhealthy, model.CauseHealth, model.CauseJoin}
 
@@ -24,21 +21,14 @@ func (in Input) withoutOwnOutage(d model.Decision) model.Decision {
 	if !isOwn || !slices.ContainsFunc(d.Waits, func(w model.Wait) bool { return slices.Contains(needHealth, w.Cause) }) {
 		return d
 	}
-	w := model.Wait{Cause: model.CausePrerequisite, Message: nextReport, NeedsOperator: true}
-	if in.Reported.Verdict != nil {
-		v := in.storedVerdict(d)
-		w = model.Wait{Rule: v.Rule, Cause: v.Cause, Message: cmp.Or(v.Message, nextReport), Remedies: v.Remedies, NeedsOperator: v.State == verdict.NeedsOperator}
+	w := model.Wait{Cause: model.CauseWork, Message: verdict.NextReport}
+	switch v := in.Reported.Verdict; {
+	case v == nil:
+		w.Cause, w.NeedsOperator = model.CausePrerequisite, true
+	case v.State != verdict.Settled:
+		w = model.Wait{Rule: v.Rule, Cause: v.Cause, Message: cmp.Or(v.Message, w.Message), Remedies: v.Remedies, NeedsOperator: v.State == verdict.NeedsOperator}
 	}
 	return model.Decision{Rule: w.Rule, Waits: []model.Wait{w}}
-}
-
-// storedVerdict returns the manager's verdict, unless that calls a control plane settled which has changed since.
-func (in Input) storedVerdict(d model.Decision) verdict.Verdict {
-	hasChanged := in.Reported.Stale || !d.Settled()
-	if v := in.Reported.Verdict; v.State != verdict.Settled || !hasChanged || in.Reported.hasCurrentWaits() {
-		return *v
-	}
-	return verdict.Verdict{State: verdict.Progressing, Cause: model.CauseWork, Message: nextReport}
 }
 
 // hasCurrentWaits reports whether the manager waits, and knows the current spec.

@@ -13,6 +13,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // Cluster is the summary of one control plane. Texts may contain any character.
@@ -24,6 +25,8 @@ type Cluster struct {
 	ControlPlane string `json:"controlPlane"`
 
 	State State `json:"state"`
+	// Answer is the state of the verdict, unless a pause, a warning or a missing report changes that. The exit code follows the Answer.
+	Answer verdict.State `json:"answer"`
 	// NeedsOperator is true if the State or a warning does not end without an operator.
 	NeedsOperator bool `json:"needsOperator"`
 	// Runbook is the URL of the page about the State, or else about the first warning. Empty unless NeedsOperator is true.
@@ -38,6 +41,8 @@ type Cluster struct {
 	Since time.Time `json:"since,omitzero"`
 	// Warnings need an operator in any State, one sentence each.
 	Warnings []string `json:"warnings,omitzero"`
+	// WarningRunbook is the URL of the page about the first warning.
+	WarningRunbook string `json:"-"`
 	// Notes need no operator, one sentence each.
 	Notes []string `json:"notes,omitzero"`
 	// KeysUnchecked is true if the labels and annotations of the Cluster were not checked, because the user may not read
@@ -103,7 +108,7 @@ func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
 func (c Cluster) CanRotate() bool {
 	onlyWorkersFail := c.State == Unhealthy && c.Rule == plan.RequireAvailableWorkers
 	return (onlyWorkersFail || slices.Contains([]State{Ready, AtRisk, Held, WindowClosed, Queued, Waiting, RollingOut, Blocked}, c.State)) &&
-		c.Replicas.Current == c.Replicas.Desired && reader{cp: c.Object, replicas: c.Replicas}.unhealthy().state == ""
+		c.Replicas.Current == c.Replicas.Desired && reader{cp: c.Object, replicas: c.Replicas}.fault().topic == ""
 }
 
 // ClusterOf returns the summary of a control plane at this moment.
@@ -142,28 +147,29 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
 		c.SnapshotOnHost = s.NewestSnapshot.OnHost
 	}
-	r := reader{cp: cp, now: now, replicas: c.Replicas, isOwnerDeleted: owner != nil && !owner.DeletionTimestamp.IsZero()}
-	v := r.read()
-	c.State = v.state
-	c.NeedsOperator = r.needsOperator(v)
-	c.Message = v.message
-	c.Rule = v.rule
-	c.Since = v.since.UTC()
-	c.NoManager = v.unobserved && (v.state == Stale || v.state == Unknown)
-	if c.NeedsOperator {
-		c.Runbook = r.runbook(v)
+	r := reader{cp: cp, owner: owner, now: now, replicas: c.Replicas}
+	f := r.facts()
+	if f.Activity != verdict.Deleting {
+		c.warn(now)
+		c.warnAboutSettings(owner)
 	}
-	if s.Verdict != nil && !v.outdated {
+	f.WarningRunbook = c.WarningRunbook
+	a := f.Answer()
+	text := r.text(f, a.Topic)
+	c.State = cmp.Or(words[a.Topic], Waiting) // a later release can have other activities
+	c.Answer, c.NeedsOperator, c.Runbook = a.State, a.State == verdict.NeedsOperator, a.Runbook
+	c.Message, c.Rule, c.Since = text.message, text.rule, text.since.UTC()
+	isOutdated := f.IsPaused || a.Topic == f.Unreported
+	c.NoManager = f.IsLate && a.Topic == f.Unreported
+	if s.Verdict != nil && !isOutdated {
 		c.Verdict = s.Verdict.DeepCopy()
 		c.Verdict.Timers = nil
 	}
-	if s.Etcd != nil && !v.unobserved {
+	if s.Etcd != nil && !c.NoManager && !f.IsPaused {
 		c.FailureTolerance = s.Etcd.FailureTolerance
 		c.Members = s.Etcd.Members
 	}
-	if c.State != Deleting {
-		c.warn(now)
-		c.warnAboutSettings(owner)
+	if f.Activity != verdict.Deleting {
 		c.Notes = append(c.Notes, Scheduled(c.Object, now)...)
 		c.noteBackup()
 		c.noteWorkers(owner)

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -15,10 +16,9 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
-	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // State is the state of a control plane in one word.
@@ -54,92 +54,91 @@ var states = []State{
 	Provisioning, Deleting, Waiting, Queued, WindowClosed, Paused, Held, Ready,
 }
 
-// plannedStates are the rules whose wait is a State of its own.
-var plannedStates = map[string]State{
-	plan.WaitForMaintenanceWindow: WindowClosed,
-	plan.WaitForRolloutSlot:       Queued,
-	plan.HoldRollout:              Waiting,
+// words are the State of each topic and activity.
+var words = map[verdict.Topic]State{
+	verdict.Unavailable: Unavailable, verdict.Unreachable: Unreachable, verdict.Blocked: Blocked, verdict.Unhealthy: Unhealthy, verdict.Unknown: Unknown,
+	verdict.Stale: Stale, verdict.AtRisk: AtRisk, verdict.Postponed: Waiting, verdict.Queued: Queued, verdict.WindowClosed: WindowClosed,
+	verdict.Paused: Paused, verdict.Held: Held, verdict.Ready: Ready,
+	verdict.Restoring: Restoring, verdict.Repairing: Repairing, verdict.Rotating: Rotating, verdict.PreparingRotation: Rotating,
+	verdict.RollingOut: RollingOut, verdict.Rebooting: RollingOut, verdict.ScalingUp: Scaling, verdict.ScalingDown: Scaling, verdict.Starting: Scaling,
+	verdict.Provisioning: Provisioning, verdict.Deleting: Deleting, verdict.RenewingWorkers: Waiting, verdict.Idle: Waiting,
 }
 
 // patience is how long a status may be missing or behind the spec before an operator is needed.
 const patience = 5 * time.Minute
 
-// reading is a State with its reason.
+// reading is something that the objects show, with its text. The zero value means nothing.
 type reading struct {
-	state         State
+	topic         verdict.Topic
 	message, rule string
 	since         time.Time
-	// outdated is true if the status does not describe the control plane as it is now.
-	outdated bool
-	// unobserved is true if no manager keeps the status up-to-date.
-	unobserved bool
+	// isLate is true if a running manager would have reported by now.
+	isLate bool
 }
 
-// reader finds the word for a status. Whether an operator is needed is the manager's decision.
+// reader collects the verdict.Facts of a control plane, and the text of each.
 type reader struct {
-	cp       *controlplanev1.RKE2ControlPlane
+	cp *controlplanev1.RKE2ControlPlane
+	// owner is nil if the Cluster is unknown.
+	owner    *clusterv1.Cluster
 	now      time.Time
 	replicas Replicas
-	// isOwnerDeleted is true if the Cluster is known to be deleted.
-	isOwnerDeleted bool
 }
 
-// read returns the first State that applies.
-func (r reader) read() reading {
-	for _, check := range []func() reading{r.paused, r.unreported, r.deleting, r.restoring, r.outage, r.stale, r.settled, r.blocked, r.changing, r.unhealthy, r.reconciling} {
-		if v := check(); v.state != "" {
-			return v
+func (r reader) facts() verdict.Facts {
+	stored, hasVerdict := report.RecordOf(r.cp)
+	unreported := r.unreported()
+	f := verdict.Facts{
+		Verdict: stored.Verdict, IsPaused: r.paused().topic != "", Unreported: unreported.topic, IsLate: unreported.isLate,
+		Outage: r.outage().topic, Fault: r.fault().topic,
+	}
+	for _, w := range r.cp.Status.Waits {
+		f.Waits = append(f.Waits, report.WaitOf(w))
+	}
+	f.Activity = cmp.Or(f.Activity, r.activityOfEarlierManager())
+	// Cluster API deletes the control plane of a deleted Cluster only after the workers.
+	if !r.cp.DeletionTimestamp.IsZero() || (r.owner != nil && !r.owner.DeletionTimestamp.IsZero()) {
+		f.Activity = verdict.Deleting
+	}
+	if !hasVerdict {
+		f.Verdict = r.verdictOfEarlierManager(f)
+	}
+	return f
+}
+
+// text returns what the Topic of an Answer is about.
+func (r reader) text(f verdict.Facts, topic verdict.Topic) reading {
+	// Beside a wait, the conditions also list the servers that join or leave.
+	namesServer := f.State == verdict.NeedsOperator && f.Message != "" && len(f.Waits) > 0
+	for _, known := range []reading{r.paused(), r.unreported(), r.outage(), r.fault()} {
+		if known.topic == topic && (topic != verdict.Unhealthy || !namesServer) {
+			return known
 		}
 	}
-	if v := r.cp.Status.Verdict; v != nil {
-		return reading{state: Waiting, message: oneLine(v.Message)}
-	}
-	return reading{state: Ready}
-}
-
-// needsOperator repeats what the manager has reported. Only the absence of a manager is found here.
-func (r reader) needsOperator(v reading) bool {
 	switch {
-	case v.outdated:
-		return v.unobserved
-	case r.cp.Status.Verdict == nil:
-		return r.needsOperatorWithoutVerdict(v.state)
+	case f.State == verdict.NeedsOperator:
+		return reading{message: oneLine(f.Message), rule: f.Rule, since: f.Since}
+	case len(f.Waits) > 0:
+		return reading{message: explain.Message(f.Waits[0]), rule: f.Waits[0].Rule, since: r.cp.Status.Waits[0].Since.Time}
+	case topic == verdict.Deleting:
+		return r.condition(topic, controlplanev1.DeletingCondition)
+	case f.Cause == model.CauseJoin:
+		return reading{message: "the new server is starting"}
+	case topic == verdict.Idle && f.Message == "":
+		return r.condition(topic, controlplanev1.ReconcilingCondition)
 	default:
-		return r.reports(controlplanev1.VerdictNeedsOperator)
+		return reading{message: oneLine(explain.Message(model.Wait{Cause: f.Cause, Message: f.Message}))}
 	}
-}
-
-// runbook returns the URL of the page for a reading that needs an operator. The URL is never taken from the status,
-// which may be older than the field, and which the page in the browser must not trust with a link.
-func (r reader) runbook(v reading) string {
-	last, hasVerdict := report.RecordOf(r.cp)
-	switch {
-	case v.state == Paused:
-		return model.RunbookPause
-	case v.outdated:
-		return model.RunbookIndex
-	case hasVerdict:
-		return last.Runbook()
-	default:
-		return r.runbookWithoutVerdict(v.state)
-	}
-}
-
-func (r reader) reports(state controlplanev1.VerdictState) bool {
-	return r.cp.Status.Verdict != nil && r.cp.Status.Verdict.State == state
 }
 
 func (r reader) paused() reading {
-	c := conditions.Get(r.cp, controlplanev1.PausedCondition)
-	v := reading{state: Paused, outdated: true, unobserved: true}
+	v := r.condition(verdict.Paused, controlplanev1.PausedCondition)
 	switch {
-	case c != nil && c.Status == metav1.ConditionTrue:
-		v.message = oneLine(c.Message)
-		v.since = c.LastTransitionTime.Time
+	case v.topic != "":
 	case annotations.HasPaused(r.cp):
-		v.message = "the control plane has the annotation " + clusterv1.PausedAnnotation
-	default:
-		return reading{}
+		v = reading{topic: verdict.Paused, message: "the control plane has the annotation " + clusterv1.PausedAnnotation}
+	case r.owner != nil && ptr.Deref(r.owner.Spec.Paused, false):
+		v = reading{topic: verdict.Paused, message: "the Cluster has spec.paused: true"}
 	}
 	if !r.cp.DeletionTimestamp.IsZero() {
 		v.message = "the deletion waits: " + v.message
@@ -147,85 +146,70 @@ func (r reader) paused() reading {
 	return v
 }
 
+// restoredLabel is on each object that Velero has restored. Such an object has lost its status, and is not new.
+const restoredLabel = "velero.io/restore-name"
+
+// unreported returns why the status does not describe the control plane as it is now.
 func (r reader) unreported() reading {
-	owned := slices.ContainsFunc(r.cp.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == clusterv1.ClusterKind })
-	switch reported := conditions.Has(r.cp, controlplanev1.AvailableCondition); {
-	case reported && owned, !r.cp.DeletionTimestamp.IsZero():
-		return reading{}
-	case reported:
-		return reading{state: Unknown, outdated: true, unobserved: true, message: "the status is outdated: no Cluster owns the control plane"}
-	case r.now.Sub(r.cp.CreationTimestamp.Time) < patience:
-		return reading{state: Provisioning, outdated: true, message: "creating: not started yet", since: r.cp.CreationTimestamp.Time}
-	case owned:
-		return r.behind(Unknown, "no status: check that the manager runs", r.cp.CreationTimestamp.Time)
+	since := func(at time.Time, topic verdict.Topic, message string) reading {
+		return reading{topic: topic, message: message, since: at, isLate: r.now.Sub(at) >= patience}
+	}
+	created := r.cp.CreationTimestamp.Time
+	isOwned := slices.ContainsFunc(r.cp.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == clusterv1.ClusterKind })
+	switch isReported := conditions.Has(r.cp, controlplanev1.AvailableCondition); {
+	case !r.cp.DeletionTimestamp.IsZero():
+		if !conditions.IsTrue(r.cp, controlplanev1.DeletingCondition) {
+			return since(r.cp.DeletionTimestamp.Time, verdict.Deleting, "the manager has not reported on the deletion")
+		}
+	case isReported && !isOwned:
+		return since(time.Time{}, verdict.Unknown, "the status is outdated: no Cluster owns the control plane")
+	case isReported && r.cp.Status.ObservedGeneration < r.cp.Generation:
+		const message = "the manager has not reported on the current spec"
+		if at, isKnown := lastEdit(r.cp); isKnown {
+			return since(at, verdict.Stale, message)
+		}
+		return reading{topic: verdict.Stale, message: message + ": if this lasts, check that the manager runs"}
+	case isReported:
+	case r.cp.Labels[restoredLabel] != "":
+		return since(created, verdict.Unknown, "no status since the restore of the management cluster")
+	case r.now.Sub(created) < patience:
+		return since(created, verdict.Provisioning, "creating: not started yet")
+	case isOwned:
+		return since(created, verdict.Unknown, "no status: check that the manager runs")
 	default:
-		return r.behind(Unknown, "no status: no Cluster owns the control plane", r.cp.CreationTimestamp.Time)
-	}
-}
-
-func (r reader) stale() reading {
-	if r.cp.Status.ObservedGeneration >= r.cp.Generation {
-		return reading{}
-	}
-	return r.behind(Stale, "the manager has not reported on the current spec", lastEdit(r.cp))
-}
-
-// behind returns the reading about a status that the manager should have written.
-func (r reader) behind(state State, message string, since time.Time) reading {
-	late := r.now.Sub(since) >= patience
-	return reading{state: state, outdated: true, unobserved: late, message: message, since: since}
-}
-
-// lastEdit returns the last write to a control plane apart from its status, zero if unknown.
-func lastEdit(cp *controlplanev1.RKE2ControlPlane) time.Time {
-	var last time.Time
-	for _, entry := range cp.ManagedFields {
-		if entry.Subresource != "status" && entry.Time != nil && entry.Time.After(last) {
-			last = entry.Time.Time
-		}
-	}
-	return last
-}
-
-func (r reader) deleting() reading {
-	if r.cp.DeletionTimestamp.IsZero() {
-		// Cluster API deletes the control plane of a deleted Cluster only after the workers.
-		if r.isOwnerDeleted || plan.Of(r.firstWait().Rule).Activity == plan.Deleting {
-			return r.wait(Deleting)
-		}
-		return reading{}
-	}
-	since := r.cp.DeletionTimestamp.Time
-	if !conditions.IsTrue(r.cp, controlplanev1.DeletingCondition) {
-		return r.behind(Deleting, "the manager has not reported on the deletion", since)
-	}
-	if v := r.wait(Deleting); v.message != "" {
-		return v
-	}
-	return reading{state: Deleting, message: oneLine(conditions.GetMessage(r.cp, controlplanev1.DeletingCondition)), since: since}
-}
-
-// restoring comes before outage, because a restore deletes all servers.
-func (r reader) restoring() reading {
-	for _, w := range r.cp.Status.Waits {
-		if plan.Of(w.Rule).Activity == plan.Restoring || slices.ContainsFunc(w.Blockers, func(b controlplanev1.Blocker) bool { return b.Kind == "RKE2Restore" }) {
-			return r.wait(Restoring)
-		}
+		return since(created, verdict.Unknown, "no status: no Cluster owns the control plane")
 	}
 	return reading{}
 }
 
-func (r reader) initialized() bool {
-	return ptr.Deref(r.cp.Status.Initialization.ControlPlaneInitialized, false)
+// lastEdit returns when the spec has changed. The API server records no time for an update that only removes a field, so
+// a write that is not newer than the last report says nothing.
+func lastEdit(cp *controlplanev1.RKE2ControlPlane) (edited time.Time, isKnown bool) {
+	var reported time.Time
+	for _, entry := range cp.ManagedFields {
+		var fields []byte
+		if entry.FieldsV1 != nil {
+			fields = entry.FieldsV1.GetRawBytes()
+		}
+		switch at := ptr.Deref(entry.Time, metav1.Time{}).Time; {
+		case entry.Subresource == "status":
+			if bytes.Contains(fields, []byte(`"f:observedGeneration"`)) && at.After(reported) {
+				reported = at
+			}
+		case at.After(edited) && (fields == nil || bytes.Contains(fields, []byte(`"f:spec"`))):
+			edited = at
+		}
+	}
+	return edited, reported.IsZero() || edited.After(reported)
 }
 
 func (r reader) outage() reading {
 	switch c := conditions.Get(r.cp, controlplanev1.AvailableCondition); {
-	case !r.initialized(), r.restartsOnPurpose():
+	case c == nil, !ptr.Deref(r.cp.Status.Initialization.ControlPlaneInitialized, false):
 	case c.Status == metav1.ConditionFalse:
-		return problem(Unavailable, c)
+		return problem(verdict.Unavailable, c)
 	case c.Reason == controlplanev1.ConnectionDownReason:
-		out := problem(Unreachable, c)
+		out := problem(verdict.Unreachable, c)
 		// The condition changes only after a grace period.
 		if v := r.cp.Status.Verdict; v != nil && model.WaitCause(v.Cause) == model.CauseUnreachable && !v.Since.IsZero() {
 			out.since = v.Since.Time
@@ -235,86 +219,8 @@ func (r reader) outage() reading {
 	return reading{}
 }
 
-// restartsOnPurpose reports whether a restart in its expected time explains an outage.
-func (r reader) restartsOnPurpose() bool {
-	return r.progresses(model.CauseWork) && plan.Of(r.firstWait().Rule).Activity == plan.Restarting
-}
-
-// progresses reports whether the manager waits for a cause, and sees no problem.
-func (r reader) progresses(cause model.WaitCause) bool {
-	return r.reports(controlplanev1.VerdictProgressing) && model.WaitCause(r.cp.Status.Verdict.Cause) == cause
-}
-
-func (r reader) settled() reading {
-	if r.reports(controlplanev1.VerdictSettled) {
-		return reading{state: Ready}
-	}
-	return reading{}
-}
-
-func (r reader) blocked() reading {
-	isCause := func(w controlplanev1.Wait) bool { return w.Cause == r.cp.Status.Verdict.Cause }
-	switch v := r.cp.Status.Verdict; {
-	case v == nil:
-		return r.blockedWithoutVerdict()
-	case v.State != controlplanev1.VerdictNeedsOperator:
-		return reading{}
-	case model.WaitCause(v.Cause) == model.CauseHold:
-		return r.wait(Held)
-	case model.WaitCause(v.Cause) == model.CauseWorkersUnavailable:
-		return r.wait(Unhealthy)
-	case model.WaitCause(v.Cause) != model.CauseUnhealthy, slices.ContainsFunc(r.cp.Status.Waits, isCause):
-		return r.wait(Blocked)
-	case len(r.cp.Status.Waits) > 0: // the conditions also list the servers that join or leave
-		out := r.wait(Unhealthy)
-		out.message = oneLine(out.message)
-		return out
-	default:
-		return cmp.Or(r.unhealthy(), r.wait(Unhealthy))
-	}
-}
-
-// changing returns the reading for a control plane whose servers change. It ignores the health, because a server that
-// joins or leaves is not healthy. If the problem lasts, the wait for the server needs an operator.
-func (r reader) changing() reading {
-	is := func(kind string) bool { return conditions.IsTrue(r.cp, kind) }
-	n, rule := r.replicas, r.firstWait().Rule
-	switch {
-	case !r.initialized():
-		return r.wait(Provisioning)
-	case plannedStates[rule] != "":
-		return cmp.Or(r.unhealthy(), r.wait(plannedStates[rule]))
-	case is(controlplanev1.RemediatingCondition):
-		return r.wait(Repairing)
-	case record.Rotations.Running(r.cp) != "":
-		return r.wait(Rotating)
-	case plan.Of(rule).Activity == plan.Rotating: // no server has restarted yet
-		return cmp.Or(r.unhealthy(), r.wait(Rotating))
-	case is(controlplanev1.RollingOutCondition), rule == plan.UpgradeWorkersAfterServers:
-		return r.wait(RollingOut)
-	case is(controlplanev1.ScalingUpCondition), is(controlplanev1.ScalingDownCondition), n.Current != n.Desired:
-		return r.wait(Scaling)
-	case ptr.Deref(n.UpToDate, 0) < n.Current:
-		return r.wait(RollingOut)
-	case r.progresses(model.CauseJoin):
-		return r.starting()
-	case rule != "":
-		return r.wait(Waiting)
-	}
-	return reading{}
-}
-
-// starting returns the reading for the last new server, until that server is healthy.
-func (r reader) starting() reading {
-	out := r.wait(Scaling)
-	if r.replicas.Current == 1 {
-		out.state = Provisioning
-	}
-	out.message = cmp.Or(out.message, "the new server is starting")
-	return out
-}
-
-func (r reader) unhealthy() reading {
+// fault returns the first sign that a server is not known to be healthy.
+func (r reader) fault() reading {
 	var unknown reading
 	for _, kind := range []string{
 		controlplanev1.EtcdClusterHealthyCondition, controlplanev1.ControlPlaneComponentsHealthyCondition,
@@ -323,56 +229,32 @@ func (r reader) unhealthy() reading {
 		switch c := conditions.Get(r.cp, kind); {
 		case c == nil, c.Status == metav1.ConditionTrue:
 		case c.Status == metav1.ConditionFalse:
-			return problem(Unhealthy, c)
-		case unknown.state == "":
-			unknown = problem(Unknown, c)
+			return problem(verdict.Unhealthy, c)
+		case unknown.topic == "":
+			unknown = problem(verdict.Unknown, c)
 		}
 	}
-	if n := r.replicas; unknown.state == "" && n.Ready < n.Current {
-		return reading{state: Unhealthy, message: fmt.Sprintf("%d of %d servers are ready", n.Ready, n.Current)}
+	switch n := r.replicas; {
+	case unknown.topic == "" && n.Ready < n.Current:
+		return reading{topic: verdict.Unhealthy, message: fmt.Sprintf("%d of %d servers are ready", n.Ready, n.Current)}
+	case unknown.topic == "" && conditions.GetReason(r.cp, controlplanev1.ReconcilingCondition) == controlplanev1.UnhealthyReason:
+		// The counters and the other conditions follow a Node later.
+		return r.condition(verdict.Unhealthy, controlplanev1.ReconcilingCondition)
 	}
 	return unknown
 }
 
-// reconciling keeps a control plane from being ready while Helm and Flux still wait. The counters and the other
-// conditions follow a Node later, and show no action. The default status belongs to no generation.
-func (r reader) reconciling() reading {
-	c := conditions.Get(r.cp, controlplanev1.ReconcilingCondition)
-	switch {
-	case c == nil, c.Status != metav1.ConditionTrue, c.ObservedGeneration != r.cp.Generation:
-		return reading{}
-	case c.Reason == controlplanev1.UnhealthyReason:
-		return problem(Unhealthy, c)
-	default:
-		return reading{state: Waiting, message: oneLine(c.Message), since: c.LastTransitionTime.Time}
+// condition returns the reading of a condition that is true.
+func (r reader) condition(topic verdict.Topic, kind string) reading {
+	if c := conditions.Get(r.cp, kind); c != nil && c.Status == metav1.ConditionTrue {
+		return reading{topic: topic, message: oneLine(c.Message), since: c.LastTransitionTime.Time}
 	}
+	return reading{}
 }
 
-// firstWait returns what needs an operator, or else the first wait.
-func (r reader) firstWait() controlplanev1.Wait {
-	switch v := r.cp.Status.Verdict; {
-	case v == nil:
-		return r.firstWaitWithoutVerdict()
-	case v.State == controlplanev1.VerdictNeedsOperator:
-		return controlplanev1.Wait{Rule: v.Rule, Message: v.Message, Since: v.Since}
-	case len(r.cp.Status.Waits) > 0:
-		return r.cp.Status.Waits[0]
-	default:
-		return controlplanev1.Wait{}
-	}
-}
-
-func (r reader) wait(state State) reading {
-	w := r.firstWait()
-	if r.reports(controlplanev1.VerdictProgressing) {
-		w.Message = explain.Message(report.WaitOf(w))
-	}
-	return reading{state: state, message: w.Message, rule: w.Rule, since: w.Since.Time}
-}
-
-func problem(state State, c *metav1.Condition) reading {
+func problem(topic verdict.Topic, c *metav1.Condition) reading {
 	message := cmp.Or(oneLine(c.Message), fmt.Sprintf("condition %s is %s: %s", c.Type, c.Status, c.Reason))
-	return reading{state: state, message: message, since: c.LastTransitionTime.Time}
+	return reading{topic: topic, message: message, since: c.LastTransitionTime.Time}
 }
 
 // oneLine returns the message of a condition, which may be a bulleted list, as one line.

@@ -5,13 +5,13 @@ import "github.com/drover-project/drover/internal/plugin/explain"
 var stateMeanings = map[State]string{
 	Unavailable: "The control plane can't serve requests: quorum is lost, etcd has an alarm, or no server is healthy. " +
 		"Needs you, unless Drover expects the outage to pass.",
-	Unreachable: "The manager has had no contact with the workload cluster for 2 minutes, or since its start. " +
+	Unreachable: "The manager has no contact with the workload cluster. During a change, this state appears only after 2 minutes. " +
 		"Needs you after 2 minutes, unless the only server restarts.",
 	Blocked: "The verdict is NeedsOperator, for example for a drain without progress, an action that keeps failing, " +
 		"or a canary that stops later waves. Needs you.",
 	Unhealthy:    "A server or an etcd member is unhealthy, and no server is being changed. Needs you after 2 minutes.",
 	Unknown:      "The health can't be read, or the control plane has had no status or no Cluster for 5 minutes. Needs you, for the health after 2 minutes.",
-	Stale:        "The manager has not reported on the current spec. Check that the manager runs. Needs you after 5 minutes.",
+	Stale:        "The manager has not reported on the current spec. Check that the manager runs. Needs you 5 minutes after the edit, unless the edit only removed a field, which leaves no time.",
 	AtRisk:       "The cluster is ready, and has a warning. Needs you.",
 	Restoring:    "A restore is requested or in progress. Needs you if its wait does.",
 	Repairing:    "An unhealthy server is being replaced.",

@@ -120,9 +120,5 @@ func Notes(cp *controlplanev1.RKE2ControlPlane) []string {
 
 func (c *Cluster) addWarning(runbook, text string) {
 	c.Warnings = append(c.Warnings, text)
-	c.NeedsOperator = true
-	c.Runbook = cmp.Or(c.Runbook, runbook)
-	if c.State == Ready {
-		c.State = AtRisk
-	}
+	c.WarningRunbook = cmp.Or(c.WarningRunbook, runbook)
 }

@@ -247,12 +247,9 @@ func (s *Session) Members(v *Seen) explain.Members {
 // input returns the part of the Input that needs no further request.
 func (v *Seen) input() explain.Input {
 	row := fleet.Describe(v.scope.Cluster, v.scope.ControlPlane, v.Observation.Now)
-	summary := explain.Summary{Warnings: row.Warnings, Notes: row.Notes, HasSlot: row.HasSlot}
+	summary := explain.Summary{Warnings: row.Warnings, Notes: row.Notes, HasSlot: row.HasSlot, Runbook: row.WarningRunbook}
 	if row.NoManager {
 		summary.Warnings = append(summary.Warnings, row.Message)
-	}
-	if len(summary.Warnings) > 0 {
-		summary.Runbook = row.Runbook
 	}
 	return explain.Input{
 		Observation: v.Observation, Decision: plan.Decide(v.Observation), Limited: v.limited(), Paused: paused(v.scope),

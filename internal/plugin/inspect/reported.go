@@ -33,7 +33,6 @@ func Reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
 	if last, found := report.RecordOf(cp); found {
 		out.Verdict = &last.Verdict
 		out.Stale = cp.Status.ObservedGeneration < cp.Generation
-		out.QuorumLost = last.Cause == model.CauseQuorumLost
 	} else {
 		out.QuorumLost = reportsNoQuorumWithoutVerdict(cp)
 	}
