@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/plugin/manifest"
 )
@@ -110,11 +111,5 @@ func (p *planning) run(ctx context.Context, s *inspect.Session, out io.Writer) e
 	if err := p.output.write(out, outlookWithPreviousKeys(result)); err != nil {
 		return err
 	}
-	if result.Blocked() {
-		return errBlocked
-	}
-	if result.Unfinished != "" {
-		return errInProgress
-	}
-	return nil
+	return outcome(explain.StateOf(result.Answer()))
 }

@@ -231,7 +231,7 @@ func Explain(in Input) Explanation {
 	e.NeedsOperator, e.Runbook = answer.State == verdict.NeedsOperator, answer.Runbook
 	e.State = Paused
 	if answer.Topic != verdict.Paused {
-		e.State, e.Verdict = cmp.Or(states[j.verdict.State], InProgress), &j.verdict
+		e.State, e.Verdict = StateOf(j.verdict.State), &j.verdict
 	}
 	outage := outageOf(in, j.verdict)
 

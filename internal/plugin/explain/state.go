@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -14,6 +15,9 @@ import (
 var states = map[verdict.State]State{
 	verdict.Settled: Settled, verdict.Progressing: InProgress, verdict.Waiting: InProgress, verdict.NeedsOperator: Blocked,
 }
+
+// StateOf returns the word for a verdict. A later release can have other states.
+func StateOf(s verdict.State) State { return cmp.Or(states[s], InProgress) }
 
 // judgment is the verdict, with the waits and blocking objects marked that need the operator.
 type judgment struct {

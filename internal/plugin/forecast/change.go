@@ -1,7 +1,6 @@
 package forecast
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
@@ -17,6 +16,8 @@ type history struct {
 	purpose model.RestartPurpose
 	// version is the release after the last applied change, empty if no change was applied.
 	version string
+	// renewed is true after a restart that has only renewed the certificates.
+	renewed bool
 	// deleted is why Drover has deleted the Machine.
 	deleted string
 }
@@ -48,8 +49,12 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 		if rotates || !h.purpose.Traits().FollowsSpec {
 			break
 		}
-		if h.version == "" {
+		if h.version == "" && !h.renewed {
 			f.out.Totals.ChangedInPlace++
+		}
+		if h.purpose == model.ForRenewal {
+			h.renewed = true
+			break
 		}
 		h.version = f.first.ControlPlane.Version
 		if !h.prepared {
@@ -63,28 +68,44 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 	f.history[name] = h
 }
 
+// addRenewal separates the expiry of certificates from the other differences. A renewal may pass a change that waits.
+func addRenewal(s *environment.Server, m model.Machine) {
+	s.RenewalDue = m.Renewal != "" && !m.Deleting
+	s.Outdated = !m.UpToDate() && (!s.RenewalDue || len(m.Outdated) > 1)
+	s.OnlyRenews = s.RenewalDue && m.Change != nil && m.Change.Purpose == model.ForRenewal
+}
+
 // completeChange adds to a Machine what the model does not know of changes in place.
-func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
+func (f *forecaster) completeChange(m *model.Machine, was, modelled model.Machine) {
 	h := f.history[m.Name]
-	m.Version = cmp.Or(h.version, m.Version)
-	if h.version != "" && was.UpToDate() && f.world.Servers[slices.Index(f.names.Machine[:], m.Name)].Outdated {
+	if h.version != "" {
+		m.Version, m.Runs = h.version, ""
+	}
+	switch i := slices.Index(was.Outdated, was.Renewal); {
+	case m.UpToDate():
+	case h.version != "" && was.UpToDate():
 		m.Outdated = []string{previousChange}
+	case i >= 0 && m.Renewal == "":
+		m.Outdated = slices.Delete(slices.Clone(was.Outdated), i, i+1)
+		m.OutdatedParts = slices.DeleteFunc(slices.Clone(was.OutdatedParts), func(p model.Part) bool { return p == model.PartCertificates })
 	}
 	if len(m.ReplacementReasons) > 0 {
 		m.ReplacementReasons = was.ReplacementReasons
 	}
-	switch c := m.Change; {
-	case c == nil, !h.purpose.Traits().FollowsSpec:
-	case h.prepared:
+	if m.Change == nil || modelled.Change == nil {
+		return
+	}
+	c := new(*m.Change)
+	m.Change = c
+	c.For = max(c.For, modelled.Change.For)
+	switch {
+	case h.prepared && h.purpose == model.ForChange:
 		c.NeedsDrain = version.ChangesMinor(m.Version, f.first.ControlPlane.Version)
-	default:
-		c.NeedsDrain = was.Change.NeedsDrain
-		if c.State == was.Change.State && (c.Step == was.Change.Step || c.Step == model.StepEnded) {
-			c.Message = was.Change.Message
-		}
-		if c.State == model.ChangeBlocked {
-			c.For = 0 // another attempt has the same result until an operator acts
-		}
+	case c.State == model.ChangeBlocked && c.Purpose.Traits().FollowsSpec:
+		c.For = 0 // another attempt has the same result until an operator acts
+	}
+	if c.Step == model.StepEnded && was.Change != nil {
+		c.Message = was.Change.Message // a renewal in between leaves the revert
 	}
 }
 

@@ -25,6 +25,8 @@ type Forecast struct {
 	// is true when the control plane is deleted in the end.
 	Settled bool `json:"settled"`
 	Gone    bool `json:"gone,omitzero"`
+	// Unmodelled is true if the model does not know the effect of the last Event, so that no further steps are known.
+	Unmodelled bool `json:"-"`
 	// Waits are the waits at the end that need an operator or another
 	// controller.
 	Waits []model.Wait `json:"waits,omitzero"`
@@ -91,55 +93,93 @@ func Make(s model.Observation) (*Forecast, error) {
 	if err != nil {
 		return nil, err
 	}
-	seen := map[environment.World]bool{}
-	for limit := 100 * (1 + len(s.Machines) + s.ControlPlane.Replicas); limit > 0; limit-- {
-		if seen[f.world] {
-			return nil, fmt.Errorf("%w: after %d steps it goes round in circles", ErrEndless, len(f.out.Events))
-		}
-		seen[f.world] = true
-		d := plan.Decide(f.look())
-		if d.Settled() {
-			f.out.Settled = true
-			break
-		}
-		if _, gone := d.Action.(model.FinishDeletion); gone {
-			f.record(Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule})
-			f.out.Gone = true
-			break
-		}
-		if w, resumes := f.resumesPreviousRestore(d); resumes {
-			f.record(Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule})
-			f.out.Waits = []model.Wait{w}
-			break
-		}
-		f.noteConfirmation(d)
-		if f.drover(d) || f.surroundings(d) {
-			continue
-		}
-		if d.Action != nil {
-			return nil, fmt.Errorf("%w: Drover would %s, and the model refuses it", ErrEndless, d.Action.Describe())
-		}
-		f.out.Waits = d.Waits
-		break
-	}
-	if !f.out.Settled && !f.out.Gone && f.out.Waits == nil {
-		return nil, fmt.Errorf("%w after %d steps", ErrEndless, len(f.out.Events))
+	if err := f.run(); err != nil {
+		return nil, err
 	}
 	f.out.Totals.Replaced = min(f.out.Totals.Created, f.out.Totals.Deleted)
 	f.out.Servers = f.servers()
 	return &f.out, nil
 }
 
+// run begins with the decision about the Observation itself, so that a Forecast can't pass what stops the manager. Only
+// a confirmation and an earlier wave are assumed.
+func (f *forecaster) run() error {
+	d := plan.Decide(f.assumed())
+	f.noteConfirmation(d)
+	switch isAssumed := f.out.Confirmation != nil || d.Rule == plan.WaitForRolloutSlot; {
+	case needsOperator(d) && !isAssumed:
+		f.out.Waits = d.Waits
+		return nil
+	case d.Action == nil && !d.Settled():
+		// The wait may be for time, or for a fact that the model assumes.
+	case !f.follow(d):
+		return nil
+	}
+	seen := map[environment.World]bool{}
+	for limit := 100 * (1 + len(f.first.Machines) + f.first.ControlPlane.Replicas); limit > 0 && !seen[f.world]; limit-- {
+		seen[f.world] = true
+		before := f.world
+		if d = plan.Decide(f.look()); !f.follow(d) {
+			return nil
+		}
+		if d.Action != nil && f.world == before {
+			f.out.Events = slices.Compact(f.out.Events)
+			f.out.Unmodelled = true
+			return nil
+		}
+	}
+	return fmt.Errorf("%w after %d steps", ErrEndless, len(f.out.Events))
+}
+
+// follow takes the step after a decision. The result is false at the end of the Forecast.
+func (f *forecaster) follow(d model.Decision) bool {
+	f.noteConfirmation(d)
+	_, isGone := d.Action.(model.FinishDeletion)
+	switch w, resumes := f.resumesPreviousRestore(d); {
+	case d.Settled():
+		f.out.Waits = f.waitsForWorkers()
+		f.out.Settled = f.out.Waits == nil
+	case isGone:
+		f.out.Gone = true
+	case resumes:
+		f.out.Waits = []model.Wait{w}
+	case f.drover(d), f.surroundings(d):
+		return true
+	case d.Action != nil:
+		f.out.Unmodelled = true
+	default:
+		f.out.Waits = d.Waits
+	}
+	if d.Action != nil {
+		f.record(Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule})
+	}
+	return false
+}
+
+func needsOperator(d model.Decision) bool {
+	return d.Action == nil && len(d.Waits) > 0 && d.Waits[0].NeedsOperator
+}
+
+// waitsForWorkers returns what keeps the workers from following the servers until an operator acts, such as a hold.
+func (f *forecaster) waitsForWorkers() []model.Wait {
+	s := f.look()
+	s.Workers, s.WorkerRestarts = f.first.Workers, f.first.WorkerRestarts
+	if d := plan.Decide(s); needsOperator(d) {
+		return d.Waits
+	}
+	return nil
+}
+
 // Steps that happen only if no other step is possible, steps that happen only if Drover asks
 // for them, and steps that never happen without a failure.
 var (
-	lastResort    = []environment.Kind{environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.StaticPodsStop, environment.RemovalTimeout, environment.UnmatchedTimeout, environment.PauseEnds, environment.MachineUnpaused}
+	lastResort    = []environment.Kind{environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.StaticPodsStop, environment.RemovalTimeout, environment.UnmatchedTimeout}
 	confirmations = []environment.Kind{environment.UserAcceptsOtherCluster, environment.UserAcceptsLoss}
 	unexpected    = []environment.Kind{
 		environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks,
 		environment.ChangeTimeout, environment.HostConfirmsLater, environment.UserRetries, environment.UserRepairsHost, environment.UserDeletesStuck,
 		environment.CallBreaksOff, environment.CallEndsUnseen, environment.UserRestartsServer, environment.UserRepairsWorker, environment.UserRestoresKeys,
-		environment.UserDeletesCalled, environment.UserDeletesInherited,
+		environment.UserDeletesCalled, environment.UserDeletesInherited, environment.PauseEnds, environment.MachineUnpaused,
 	}
 )
 

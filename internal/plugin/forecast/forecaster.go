@@ -3,6 +3,7 @@ package forecast
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -16,16 +17,21 @@ type forecaster struct {
 	environment.Assumptions
 	first model.Observation
 	world environment.World
+	// machines and members are the observed ones, with the changes of the World so far. modelled is the model's own
+	// picture of the World at that moment.
+	machines []model.Machine
+	members  []model.Member
+	modelled model.Observation
 	// external is true when there are no etcd members to see. The members of
 	// the World then stand for healthy servers.
 	external bool
 
 	names environment.Names
-	// domains are the failure domains of new servers by name. deleted are the
-	// names of deleted Machines, in order.
+	// domains are the failure domains of new servers by name. made and deleted are the
+	// names of new and of deleted Machines, in order.
 	domains map[string]string
 	deleted []string
-	made    int
+	made    []string
 	history map[string]history
 	out     Forecast
 }
@@ -59,6 +65,10 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 		f.out.EarlierWave = s.ControlPlane.Waves.WaitsFor.Message
 	}
 	v := state.View
+	for _, m := range s.Machines {
+		addRenewal(&v.Servers[slices.Index(f.names.Machine[:], m.Name)].Server, m)
+	}
+	f.machines, f.members, f.modelled = seen.Machines, seen.Etcd.Members.Value, v.Observation(&f.names)
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,
 		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot, InPlace: v.InPlace, Schedule: environment.ScheduleOf(&s.ControlPlane),
@@ -114,8 +124,8 @@ func likely(s environment.VisibleServer) environment.Server {
 
 // name names a new server.
 func (f *forecaster) name(domain string) string {
-	f.made++
-	name := fmt.Sprintf("new-%d", f.made)
+	name := fmt.Sprintf("new-%d", len(f.made)+1)
+	f.made = append(f.made, name)
 	for i, s := range f.world.Servers {
 		if s.Exists() && f.names.Machine[i] == "" {
 			f.names.Machine[i] = name
@@ -150,16 +160,38 @@ func (f *forecaster) forget() {
 	}
 }
 
-// look returns the first Observation with the servers as they are in the World
-// now.
+// assumed returns the first Observation with what a Forecast assumes: the change works, the Nodes of removed servers
+// go, and the workers follow. The totals have the workers.
+func (f *forecaster) assumed() model.Observation {
+	s := f.first
+	s.Health = model.Health{}
+	s.ControlPlane.HealthPolicy = model.HealthPolicy{}
+	s.PreviousNodes = nil
+	s.WorkerRestarts = model.WorkerRestarts{}
+	s.Workers = model.Workers{}
+	return s
+}
+
+// look returns the first Observation with the changes that the World has had since.
 func (f *forecaster) look() model.Observation {
 	v := environment.Look(&f.world)
 	seen := v.Observation(&f.names)
-	s := f.first
-	s.Now = seen.Now
+	f.machines = overlayAll(f.machines, f.modelled.Machines, seen.Machines, func(m model.Machine) string { return m.Name })
+	f.members = overlayAll(f.members, f.modelled.Etcd.Members.Value, seen.Etcd.Members.Value, func(m model.Member) uint64 { return m.ID })
+	f.modelled = seen
+
+	s := f.assumed()
 	s.ControlPlane.Initialized = v.Initialized
-	s.Machines = seen.Machines
-	s.Etcd.Members = seen.Etcd.Members
+	s.Cluster.VirtualIP = nil // the address moves as Drover asks
+	s.Machines = slices.Clone(f.machines)
+	for i := range s.Machines {
+		f.complete(&s.Machines[i], seen.Machines[i])
+	}
+	slices.SortFunc(s.Machines, func(a, b model.Machine) int { return cmp.Compare(a.Name, b.Name) })
+	if !f.external || s.Etcd.Members.Known {
+		s.Etcd.Members = seen.Etcd.Members
+		s.Etcd.Members.Value = f.members
+	}
 	s.Restore = f.restore(seen.Restore)
 	s.Rotation = f.rotation(seen.Rotation)
 	s.Etcd.Placeholder = seen.Etcd.Placeholder
@@ -167,109 +199,46 @@ func (f *forecaster) look() model.Observation {
 	if !v.Schedule.WindowClosed {
 		s.ControlPlane.ClosedWindow = nil
 	}
-	// A forecast assumes that the change works, and that the Nodes of removed servers go.
-	s.Health = model.Health{}
-	s.ControlPlane.HealthPolicy = model.HealthPolicy{}
-	s.PreviousNodes = nil
-	s.WorkerRestarts = model.WorkerRestarts{} // the totals have the workers
-	s.Workers = model.Workers{}
 	if s.RolloutSnapshot != nil {
-		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
-		s.RolloutSnapshot = seen.RolloutSnapshot
-	}
-	for i := range s.Machines {
-		f.complete(&s.Machines[i])
-	}
-	slices.SortFunc(s.Machines, func(a, b model.Machine) int { return cmp.Compare(a.Name, b.Name) })
-	for i := range s.Etcd.Members.Value {
-		m := &s.Etcd.Members.Value[i]
-		for _, was := range f.first.Etcd.Members.Value {
-			if was.ID == m.ID && was.Name != "" {
-				m.Name = was.Name
-				m.PeerURLs = was.PeerURLs
-			}
-		}
-	}
-	if f.external {
-		s.Etcd.Members = f.first.Etcd.Members
+		s.RolloutSnapshot = new(*seen.RolloutSnapshot)
+		s.RolloutSnapshot.Name = f.first.RolloutSnapshot.Name
 	}
 	return s
 }
 
-// born returns when a Machine was created, by the clock of the model.
-func (f *forecaster) born(name string) time.Time {
-	if m, ok := f.first.MachineByName(name); ok {
-		return f.clock(m.Created)
-	}
-	number := 0
-	_, _ = fmt.Sscanf(name, "new-%d", &number)
-	return environment.Now.Add(-justNow + time.Duration(number)*time.Millisecond)
-}
-
-// justNow is how long ago the first new server was created and the first
-// Machine was deleted.
-const justNow = time.Second
-
-// clock converts a time of the Observation to the clock of the model.
-func (f *forecaster) clock(t time.Time) time.Time { return t.Add(environment.Now.Sub(f.first.Now)) }
-
-// complete adds to a Machine what only the first Observation knows.
-func (f *forecaster) complete(m *model.Machine) {
-	s := f.world.Servers[slices.Index(f.names.Machine[:], m.Name)]
-	if s.NodeRef {
-		m.Created = f.born(m.Name)
-	}
-	if m.Deleting {
-		m.DeletingSince = environment.Now.Add(-justNow + time.Duration(slices.Index(f.deleted, m.Name))*time.Millisecond)
+// complete adds the effects that the steps so far have had on a Machine, and that the model does not know. The model
+// has no clock: it lets each time pass that only delays a step.
+func (f *forecaster) complete(m *model.Machine, modelled model.Machine) {
+	was, existed := f.first.MachineByName(m.Name)
+	inOrder := func(n int) time.Time { return f.first.Now.Add(time.Duration(n) * time.Millisecond) }
+	m.SeenFor = max(m.SeenFor, modelled.SeenFor)
+	if m.Deleting && !was.Deleting {
+		m.DeletingSince = inOrder(slices.Index(f.deleted, m.Name))
 		m.PhaseSince = m.DeletingSince
 	}
-	m.Version = f.first.ControlPlane.Version
-	m.FailureDomain = f.domains[m.Name]
-	was, ok := f.first.MachineByName(m.Name)
 	// A new server is outdated only if a repair has kept the release.
-	m.Irreversible = s.Outdated && (was.Irreversible || !ok)
-	if !ok {
+	m.Irreversible = !m.UpToDate() && (was.Irreversible || !existed)
+	if !existed {
+		m.Created = inOrder(slices.Index(f.made, m.Name))
+		m.Version = f.first.ControlPlane.Version
+		m.FailureDomain = f.domains[m.Name]
 		return
 	}
-	m.Version = was.Version
-	m.FailureDomain = was.FailureDomain
-	m.DeletionPriority = was.DeletionPriority
-	if s.Outdated {
-		m.Outdated = was.Outdated
-	}
-	f.completeChange(m, was)
-	if m.Unhealthy != nil && was.Unhealthy != nil {
-		m.Unhealthy = was.Unhealthy
-	}
-	if r := was.RemediationFor; r != nil {
-		m.RemediationFor = &model.Remediation{Machine: r.Machine, At: f.clock(r.At), Retry: r.Retry}
-	}
-	if s.ForeignHook {
-		m.ForeignPreTerminate = was.ForeignPreTerminate
-	}
-	if s.Inherited {
-		m.InheritedNode = was.InheritedNode
-	}
-	if s.NodeRef && was.NodeName != "" {
-		m.NodeName = was.NodeName
-	}
-	m.Components = nil
-	m.UnhealthyFor = was.UnhealthyFor
+	m.Created = was.Created
+	f.completeChange(m, was, modelled)
+	f.completeComponents(m, was)
+}
+
+// completeComponents keeps the faults of static pods that nothing repairs. Pods that were not read count as healthy,
+// unless the API server refuses them.
+func (f *forecaster) completeComponents(m *model.Machine, was model.Machine) {
 	// A restart may be the cause of a fault, and a change may be the repair.
 	h := f.history[m.Name]
 	changeRepairs := h.prepared && (h.version != "" || m.MayBeDownForRestart())
-	if Recovers(was) || changeRepairs {
-		return
-	}
-	for name, c := range was.Components {
-		if c.Known && !c.Value && m.NodeReady().IsYes() {
-			if m.Components == nil {
-				m.Components = map[string]model.Fact[bool]{}
-			}
-			m.Components[name] = c
-		}
-	}
-	if m.Components != nil && f.first.ControlPlane.InPlace != model.InPlaceNever {
+	isRepaired := Recovers(was) || changeRepairs || !m.NodeReady()
+	m.Components = maps.Clone(was.Components)
+	maps.DeleteFunc(m.Components, func(_ string, c model.Fact[bool]) bool { return isRepaired || (!c.Known && was.MirrorRefusal == "") })
+	if m.HasUnhealthyComponent() && f.first.ControlPlane.InPlace != model.InPlaceNever {
 		m.UnhealthyFor = max(m.UnhealthyFor, model.FailureAfter) // the fault lasts until the change begins
 	}
 }

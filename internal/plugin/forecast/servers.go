@@ -103,6 +103,9 @@ func (f *forecaster) server(m model.Machine) Server {
 
 func (f *forecaster) restart(m model.Machine) *Restart {
 	cp := f.first.ControlPlane
+	if h := f.history[m.Name]; h.renewed && h.version == "" {
+		return &Restart{APIUnreachable: cp.Replicas == 1, RenewsOnly: true}
+	}
 	c := m.Change
 	appliesPreviousChange := c != nil && !c.Desired && c.Step == model.StepSwitch
 	if appliesPreviousChange && f.history[m.Name].version != "" {

@@ -91,6 +91,9 @@ func (o *Outlook) addSteps(v *Seen) error {
 	}
 	o.Forecast = *steps
 	o.addGates(v)
+	if o.Unmodelled {
+		o.Unfinished = "the plan can't tell what follows its last step"
+	}
 	if progresses && len(o.Waits) > 0 && !slices.ContainsFunc(o.Waits, func(w model.Wait) bool { return w.NeedsOperator }) {
 		o.Unfinished = "the steps end at a wait that may pass"
 	}
@@ -140,20 +143,29 @@ func (o *Outlook) addGates(v *Seen) {
 	s, cp := &v.Observation, v.scope.ControlPlane
 	o.checksUnread = forecast.ChecksUnread(*s)
 	o.Scheduled = fleet.Scheduled(cp, s.Now)
-	if s.HasRestartAfterChanges() || slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
-		o.Hold = s.ControlPlane.RolloutHeld
-	}
+	o.Hold = s.ControlPlane.RolloutHeld
+	o.risks = fleet.Describe(v.scope.Cluster, cp, s.Now).Warnings
 	isInWave := cp.Status.Wave != nil && !desired.IsUnlimited(cp)
 	if isInWave && s.ControlPlane.Slot != model.SlotTaken && s.SpreadsChange() {
 		o.Wave = new(desired.Order(cp))
 	}
 }
 
-// Blocked reports whether the change is refused, or a gate or a step needs an operator.
-func (o Outlook) Blocked() bool {
+// Answer says whether the change needs an operator. The first line and the exit code follow the Answer.
+func (o Outlook) Answer() verdict.State {
 	completes := o.Settled || o.Gone || o.Unfinished != ""
-	return o.held || o.Confirmation != nil || !completes || o.isGated()
+	switch {
+	case len(o.Paused) > 0, o.held, o.Confirmation != nil, !completes, o.isGated():
+		return verdict.NeedsOperator
+	case o.Unfinished != "":
+		return verdict.Progressing
+	default:
+		return verdict.Settled
+	}
 }
+
+// Blocked reports whether the change is refused, or a pause, a gate or a step needs an operator.
+func (o Outlook) Blocked() bool { return o.Answer() == verdict.NeedsOperator }
 
 func (o Outlook) isGated() bool {
 	return slices.ContainsFunc(o.Gates, func(w model.Wait) bool { return w.NeedsOperator })
@@ -253,6 +265,8 @@ type Outlook struct {
 
 	// outdated is the number of outdated servers that get, or have got, a replacement.
 	outdated int
+	// risks are the warnings of the command status, which stop no step.
+	risks []string
 	// held is true if the manager holds an operation for a cause that the plan does not know.
 	held bool
 	// checksUnread is true while a server joins, leaves or restarts: no health check is read then.

@@ -12,6 +12,10 @@ import (
 // headline says what the change does, and whether an operator is needed.
 func (o Outlook) headline() string {
 	gate := slices.IndexFunc(o.Gates, func(w model.Wait) bool { return w.NeedsOperator })
+	subject := "Nothing"
+	if len(o.risks) > 0 {
+		subject = "No step"
+	}
 	switch {
 	case len(o.Refused) > 0:
 		return "Needs you: the change is refused."
@@ -20,7 +24,7 @@ func (o Outlook) headline() string {
 	case gate >= 0:
 		return explain.NeedsYou(o.Gates[gate], "")
 	case o.Unfinished != "" && !o.Blocked():
-		return explain.FirstThatFits(explain.Capital(o.Unfinished) + ". Nothing needs you yet.")
+		return explain.FirstThatFits(explain.Capital(o.Unfinished) + ". " + subject + " needs you yet.")
 	case len(o.Waits) > 0:
 		return explain.NeedsYou(o.Waits[0], "")
 	case o.Confirmation != nil:
@@ -28,11 +32,11 @@ func (o Outlook) headline() string {
 	case o.held:
 		return "Needs you: the steps do not begin until you act."
 	case o.Gone:
-		return "The control plane is deleted. Nothing needs you."
+		return "The control plane is deleted. " + subject + " needs you."
 	case len(o.Events) == 0:
 		return "No steps are necessary."
 	default:
-		const end = ". Nothing needs you."
+		end := ". " + subject + " needs you."
 		return explain.FirstThatFits(o.summary()+end, explain.Plural(len(o.Events), "step")+" follow"+end)
 	}
 }

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,7 +22,7 @@ func (o Outlook) Text() string {
 	}
 	explain.WriteLine(&b, "%s", o.headline())
 	explain.WriteLine(&b, "Plan for cluster %s/%s, control plane %s%s", o.Namespace, o.Cluster, o.ControlPlane, with)
-	for _, w := range o.Warnings {
+	for _, w := range slices.Concat(o.Warnings, o.risks) {
 		explain.WriteLine(&b, "Warning: %s", w)
 	}
 	for _, reason := range o.Paused {
@@ -57,7 +58,7 @@ func (o Outlook) Text() string {
 // writeGates writes what comes before the steps.
 func (o Outlook) writeGates(b *strings.Builder) {
 	if o.Hold != "" {
-		explain.WriteLine(b, "Hold: %s. No outdated server is changed until the hold ends.", o.Hold)
+		explain.WriteLine(b, "Hold: %s. No outdated server is changed, no host reboots and no further group of workers follows until the hold ends.", o.Hold)
 	}
 	for _, text := range o.Scheduled {
 		explain.WriteLine(b, "Later: %s. The steps end before that time.", text)

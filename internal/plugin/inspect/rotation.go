@@ -74,7 +74,7 @@ func markWaysBack(v *Seen, f *forecast.Forecast) {
 	sc := v.scope
 	for _, s := range f.Servers {
 		switch {
-		case s.Restart == nil:
+		case s.Restart == nil, s.Restart.RenewsOnly:
 		case len(s.Differences) == 1 && desired.IsRenewalDue(sc.ControlPlane, sc.Machines[s.Machine], sc.Configs[s.Machine], v.Observation.Now):
 			s.Restart.RenewsOnly = true
 			s.Restart.Reversible = false
