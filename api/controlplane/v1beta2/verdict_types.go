@@ -40,6 +40,20 @@ type Verdict struct {
 	// +kubebuilder:validation:MaxLength=63
 	Activity string `json:"activity,omitempty"`
 
+	// pending is the work that rollouts have left, one phrase each: changes, renewals, reboots and groups of workers.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=512
+	Pending []string `json:"pending,omitempty"`
+
+	// pausedMachines are the names of up to 16 servers whose Machines are paused.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=253
+	PausedMachines []string `json:"pausedMachines,omitempty"`
+
 	// cause is that of the most urgent problem, or else of the first wait.
 	// +optional
 	Cause WaitCause `json:"cause,omitempty"`

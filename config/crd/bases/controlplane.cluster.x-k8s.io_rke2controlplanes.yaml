@@ -2432,6 +2432,13 @@ spec:
                   verdict reports whether the control plane is settled, progresses, waits as planned or needs an operator. The verdict
                   is about the spec of observedGeneration, and is not updated during a pause.
                 properties:
+                  activity:
+                    description: |-
+                      activity is the work that the control plane has, also while that work waits: Deleting, Restoring, Provisioning,
+                      Repairing, Rotating, PreparingRotation, Rebooting, RenewingWorkers, RollingOut, ScalingUp, ScalingDown, Starting or
+                      Idle. A later release may add values.
+                    maxLength: 63
+                    type: string
                   cause:
                     description: cause is that of the most urgent problem, or else
                       of the first wait.
@@ -2452,6 +2459,24 @@ spec:
                       to prove that it works.
                     maxLength: 253
                     type: string
+                  pausedMachines:
+                    description: pausedMachines are the names of up to 16 servers
+                      whose Machines are paused.
+                    items:
+                      maxLength: 253
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pending:
+                    description: 'pending is the work that rollouts have left, one
+                      phrase each: changes, renewals, reboots and groups of workers.'
+                    items:
+                      maxLength: 512
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   remedies:
                     description: remedies are what an operator can do in the state
                       NeedsOperator.
@@ -5122,6 +5147,13 @@ spec:
                   verdict reports whether the control plane is settled, progresses, waits as planned or needs an operator. The verdict
                   is about the spec of observedGeneration, and is not updated during a pause.
                 properties:
+                  activity:
+                    description: |-
+                      activity is the work that the control plane has, also while that work waits: Deleting, Restoring, Provisioning,
+                      Repairing, Rotating, PreparingRotation, Rebooting, RenewingWorkers, RollingOut, ScalingUp, ScalingDown, Starting or
+                      Idle. A later release may add values.
+                    maxLength: 63
+                    type: string
                   cause:
                     description: cause is that of the most urgent problem, or else
                       of the first wait.
@@ -5142,6 +5174,24 @@ spec:
                       to prove that it works.
                     maxLength: 253
                     type: string
+                  pausedMachines:
+                    description: pausedMachines are the names of up to 16 servers
+                      whose Machines are paused.
+                    items:
+                      maxLength: 253
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pending:
+                    description: 'pending is the work that rollouts have left, one
+                      phrase each: changes, renewals, reboots and groups of workers.'
+                    items:
+                      maxLength: 512
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   remedies:
                     description: remedies are what an operator can do in the state
                       NeedsOperator.
