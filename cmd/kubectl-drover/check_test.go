@@ -65,6 +65,7 @@ func TestCheck(t *testing.T) {
 	t.Run("version and skew", w.versions)
 	t.Run("health check and pause", w.rolloutWaits)
 	t.Run("gates", w.gates)
+	t.Run("plan knows what hosts run", w.planKnowsWhatHostsRun)
 	t.Run("settings", w.settings)
 	t.Run("topology", w.topology)
 	t.Run("removed APIs", w.removedAPIs)

@@ -171,3 +171,15 @@ func (w statusWorld) settings(t *testing.T) {
 	}
 	g.Expect(errors.Join(w.api.Delete(t.Context(), cp), w.api.Delete(t.Context(), cluster))).To(Succeed())
 }
+
+// planKnowsWhatHostsRun asks check and plan about a host that runs an earlier release than its Machine says.
+func (w *checked) planKnowsWhatHostsRun(t *testing.T) {
+	g, node := NewWithT(t), &corev1.Node{}
+	g.Expect(w.api.Get(t.Context(), client.ObjectKey{Name: "n1"}, node)).To(Succeed())
+	defer w.kubelet("n1", node.Status.NodeInfo.KubeletVersion)
+	w.kubelet("n1", "v1.35.7+rke2r1")
+	var out bytes.Buffer
+	err := (&planning{proposal: inspect.Proposal{Version: nextMinor}}).run(t.Context(), w.session(), &out)
+	g.Expect([]int{code(err), w.check(t, nextMinor).code}).To(HaveEach(exitBlocked))
+	g.Expect(out.String()).To(And(HavePrefix("Needs you"), ContainSubstring(plan.NeverDowngradeServers)))
+}

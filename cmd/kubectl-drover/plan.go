@@ -45,7 +45,8 @@ server: "in place", "replaced", "removed" or "not changed". For the last three, 
 give the reasons. With -o json, these facts are in the key "servers".
 
 The plan assumes that a running restart succeeds, and stops at a change that is blocked, reverted,
-failed or overdue. A renewal for certificatesExpiryDays is listed as a change in place. A change
+failed or overdue. A renewal for certificatesExpiryDays is listed as a change in place, also after a
+revert. A change
 that has no effect on a host needs no restart, although the plan lists one.
 
 Manifests:
@@ -61,7 +62,7 @@ contain the RKE2ControlPlane once, in v1beta2 or v1beta1. The other flags take p
   and warns.`, exitCodes(map[int]string{
 		0:              "In the end, the control plane matches the spec.",
 		exitFailure:    "The command has failed.",
-		exitInProgress: "The steps end at a wait that does not need you yet, such as a server that starts.",
+		exitInProgress: "The steps end at a wait that does not need you yet, such as a server that starts, or at an action whose effect the plan does not know.",
 		exitBlocked:    "The change is refused, a line says BLOCKED, or a step needs you or your confirmation.",
 	}))
 }

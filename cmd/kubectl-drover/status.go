@@ -54,7 +54,9 @@ cluster without an order.
 
 JSON:
 The keys are "clusters" and "summary". Each cluster also has its "verdict", all its waits and etcd
-members, and a "runbook" if it needs you. With waves, each cluster has "wave", and the summary has
+members, its "holds", and a "runbook" if it needs you. The exit code follows "answer", which has the
+states of a verdict, and also counts a pause, a warning and a missing report.
+With waves, each cluster has "wave", and the summary has
 "waves". With fleets, both have "fleet".
 
 Watch:

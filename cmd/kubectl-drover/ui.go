@@ -30,7 +30,8 @@ reads the management cluster with your credentials, and reads no Secret and no w
 The printed address contains a token: keep the address to yourself.
 
 Overview:
-Clusters that need an operator come first, and the title of the tab has their number. Filter by
+Clusters that need an operator come first, and the title of the tab has their number. Held and
+paused clusters are counted separately, unless they have a warning. Filter by
 state and by namespace, or search. The search finds the clusters that have all of your words in
 their name, namespace, state, versions or message. If the manager has waves, each cluster shows its
 wave, and the word "wave:2" finds the clusters of wave 2. With fleets, "fleet:NAME" finds those of

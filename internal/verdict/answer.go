@@ -70,7 +70,8 @@ func (f Facts) Answer() Answer {
 	default:
 		a.Runbook = f.Runbook()
 	}
-	if a.Runbook = cmp.Or(a.Runbook, f.WarningRunbook); a.Runbook != "" {
+	a.Runbook = cmp.Or(a.Runbook, f.WarningRunbook)
+	if a.Runbook != "" {
 		a.State = NeedsOperator
 	}
 	return a

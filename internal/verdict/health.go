@@ -101,6 +101,14 @@ func (j *judge) forContact(c concern) concern {
 	return c
 }
 
+// DataAreLost reports whether no server is left with the data of etcd. Only deleted hosts prove that: a server that does
+// not respond, or whose Machine the control plane does not own, may have the data.
+func DataAreLost(s *model.Observation) bool {
+	responds := len(s.Etcd.Leaderless) > 0 || slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Answers.Value })
+	mayExist := len(s.ControlPlane.ForeignMachines) > 0 || slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.HostGone() })
+	return s.ControlPlane.Datastore != model.External && !responds && !mayExist
+}
+
 // ofEtcd returns why etcd accepts no writes.
 func (j *judge) ofEtcd() []concern {
 	if !j.shouldServe() || len(j.s.Machines) == 0 {
@@ -109,7 +117,10 @@ func (j *judge) ofEtcd() []concern {
 	var c concern
 	switch q, alarms := quorum.StateOf(*j.s), quorum.Alarms(*j.s); {
 	case q.Lost:
-		c = newConcern(model.CauseQuorumLost, plan.KeepQuorum, quorum.LostMessage+": "+q.Why, model.RemedyRepairServer, model.RemedyRestore)
+		c = newConcern(model.CauseQuorumLost, plan.KeepQuorum, quorum.LostMessage+": "+q.Why, model.RemedyRepairServer)
+		if DataAreLost(j.s) {
+			c.wait.Remedies = append(c.wait.Remedies, model.RemedyRestore)
+		}
 	case len(alarms) > 0:
 		c = newConcern(model.CauseAlarm, plan.RequireHealthyControlPlane, "etcd has the alarm "+strings.Join(alarms, ", "), model.RemedyRepairServer)
 	default:

@@ -33,6 +33,9 @@ type Verdict struct {
 	State State `json:"state"`
 	// Activity is the work that the control plane has. It is empty in the status of an earlier release.
 	Activity Topic `json:"activity,omitzero"`
+	// Pending is the work that rollouts have left, and PausedMachines are servers. Holds describes both.
+	Pending        []string `json:"pending,omitzero"`
+	PausedMachines []string `json:"pausedMachines,omitzero"`
 	// Cause, Rule and Message describe the most urgent problem, or else the first wait.
 	Cause   model.WaitCause `json:"cause,omitzero"`
 	Rule    string          `json:"rule,omitzero"`
@@ -144,7 +147,7 @@ func Judge(in Input) Result {
 
 // describe adds the work to a Verdict.
 func (j *judge) describe(v *Verdict) {
-	v.Activity = j.activity(v.Cause)
+	v.Activity, v.Pending, v.PausedMachines = j.activity(v.Cause), pending(j.s), pausedMachines(j.s)
 }
 
 type judge struct {

@@ -33,8 +33,12 @@ test("filter and search narrow 1,000 clusters, and survive a reload", () =>
       await page.locator("#rows tr").nth(1).innerText(),
       /blocked.*v1\.35\.6 → v1\.36\.3\+rke2r1\s+1\/3\s+\d+\/\d+\s+1\s+has a slot\s*Machine checkout-eu-7xk2p is being drained.*\d+d left$/s,
     );
-    await page.locator("button", { hasText: "Need an operator 5" }).click();
-    assert.deepEqual(await names(page), urgent);
+    const isCut = (/** @type {Element} */ cell) => cell.scrollHeight > cell.clientHeight;
+    assert.equal(await page.locator("#rows td", { hasText: "shop/cart-0" }).evaluate(isCut), false);
+    await page.locator("button", { hasText: "Need an operator 4" }).click();
+    assert.deepEqual(await names(page), urgent.slice(0, 4));
+    await page.locator("button", { hasText: "Held or paused 1" }).click();
+    assert.match(await page.locator("#rows tr").innerText(), /rollouts are held: end of the quarter; pending: the change of 3 servers/);
     await page.locator("button", { hasText: "Waiting" }).click();
     await page.locator("#search").fill("wave:2");
     assert.deepEqual(await names(page), ["reports"]);
@@ -103,15 +107,15 @@ test("a stream of updates touches only its rows, and keeps focus and scroll posi
       return keys;
     });
     for (const [status, count] of /** @type {const} */ ([
-      [outage, 15],
-      [{ conditions: [available] }, 5],
-      [outage, 15],
+      [outage, 14],
+      [{ conditions: [available] }, 4],
+      [outage, 14],
     ])) {
       await Promise.all(planes.map((plane) => setStatus(plane, status)));
       await eventually(() => page.title(), `(${count}) Drover`);
       assert.equal(await focused(page), "zurich-9");
       assert.equal(await scrolled(page), position);
-      assert.equal((await names(page)).indexOf("zurich-9"), count === 5 ? 1009 : 10);
+      assert.equal((await names(page)).indexOf("zurich-9"), count === 4 ? 1009 : 10);
     }
     assert.deepEqual(await moved.evaluate((keys) => [...keys].filter((key) => !key.includes("zurich"))), []);
     await Promise.all(planes.map(remove));

@@ -24,6 +24,17 @@ func (r reporter) progress() []metav1.Condition {
 	return []metav1.Condition{rolling, up, down, deleting}
 }
 
+// addHolds lets RollingOut name each hold, also if no rule waits for it now.
+func (r reporter) addHolds(all []metav1.Condition) {
+	c := &all[slices.IndexFunc(all, func(c metav1.Condition) bool { return c.Type == controlplanev1.RollingOutCondition })]
+	holds := slices.DeleteFunc(r.verdict.Holds(r.Observation.ControlPlane.RolloutHeld, false), func(text string) bool {
+		return slices.ContainsFunc(r.Decision.Waits, func(w model.Wait) bool { return w.Message == text })
+	})
+	if len(holds) > 0 {
+		c.Message = strings.TrimSpace(c.Message + "\nHeld:\n" + list(holds))
+	}
+}
+
 func anyTrue(conditions ...metav1.Condition) bool {
 	return slices.ContainsFunc(conditions, func(c metav1.Condition) bool { return c.Status == metav1.ConditionTrue })
 }

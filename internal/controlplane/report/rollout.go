@@ -37,8 +37,8 @@ func (r reporter) rollout() *controlplanev1.RolloutStatus {
 			Obstacles: slices.Clone(r.ReplacementReasons[name][:min(len(r.ReplacementReasons[name]), maxReasons)]),
 		})
 	}
-	if len(out.Pending) > 0 {
-		for _, w := range r.Held {
+	for _, w := range r.Held {
+		if len(out.Pending) > 0 || w.Cause == model.CauseHold {
 			out.Held = append(out.Held, w.Message)
 		}
 	}
@@ -46,7 +46,7 @@ func (r reporter) rollout() *controlplanev1.RolloutStatus {
 		// The API stores whole seconds.
 		out.NextTime = metav1.NewTime(next.Truncate(time.Second))
 	}
-	if len(out.Pending) == 0 && out.NextTime.IsZero() {
+	if len(out.Pending)+len(out.Held) == 0 && out.NextTime.IsZero() {
 		return nil
 	}
 	return out

@@ -23,6 +23,7 @@ func RecordOf(cp *controlplanev1.RKE2ControlPlane) (verdict.Memory, bool) {
 	out.Verdict = verdict.Verdict{
 		State: verdict.State(v.State), Activity: verdict.Topic(v.Activity), Cause: model.WaitCause(v.Cause), Rule: v.Rule, Message: v.Message,
 		Remedies: retyped[model.WaitRemedy](v.Remedies), Since: v.Since.UTC(), StallsAt: v.StallsAt.UTC(), Stalled: out.Stalled,
+		Pending: v.Pending, PausedMachines: v.PausedMachines,
 	}
 	out.NewServer = verdict.NewServer{Machine: v.NewServer, Failures: int(v.FailedNewServers)}
 	for _, t := range v.Timers {
@@ -42,7 +43,8 @@ func stored(r verdict.Memory) *controlplanev1.Verdict {
 	out := &controlplanev1.Verdict{
 		State: controlplanev1.VerdictState(r.State), Cause: controlplanev1.WaitCause(r.Cause), Rule: r.Rule, Message: shorten.To(maxWaitText, model.Stable(r.Message)),
 		Remedies: retyped[controlplanev1.WaitRemedy](r.Remedies), Runbook: r.Runbook(), Since: metav1.NewTime(r.Since), StallsAt: metav1.NewTime(r.StallsAt),
-		Activity: string(r.Activity), NewServer: r.NewServer.Machine, FailedNewServers: int32(r.NewServer.Failures),
+		Activity: string(r.Activity), Pending: r.Pending, PausedMachines: r.PausedMachines,
+		NewServer: r.NewServer.Machine, FailedNewServers: int32(r.NewServer.Failures),
 	}
 	for _, t := range r.Timers[:min(len(r.Timers), maxTimers)] {
 		timer := controlplanev1.VerdictTimer{

@@ -32,6 +32,7 @@ func (r reporter) judge(others []metav1.Condition) verdict.Result {
 // Helm and Flux. At most one of the two is true. docs/operate/gitops.md lists the cases.
 func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
 	const kind = controlplanev1.ReconcilingCondition
+	r.addHolds(others)
 	unhealthy := r.unhealthy(others)
 	stalled := r.stalled()
 	// A canary that was rolled back stops later waves. It still counts as reconciled, or the rollback could never succeed.

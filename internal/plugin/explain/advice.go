@@ -6,6 +6,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // advice is what follows, and what an operator can do.
@@ -77,7 +78,7 @@ func (e Explanation) adviseByRule(s model.Observation, d model.Decision, waits [
 	if len(d.Waits) > 0 && d.Action == nil {
 		rule = d.Waits[0].Rule
 	}
-	return advice{next: cmp.Or(plan.Of(rule).Next, "the manager reports its next step"), options: e.optionsOf(rule, s, waits)}
+	return advice{next: cmp.Or(Next(rule, max(s.ControlPlane.Replicas, len(s.Machines))), "the manager reports its next step"), options: e.optionsOf(rule, s, waits)}
 }
 
 // options returns what an operator can do now. A drift and a drain can't wait for the verdict.
@@ -105,9 +106,19 @@ func (e Explanation) optionsOf(rule string, s model.Observation, waits []Wait) [
 		w = waits[i].Wait
 	case e.showsFault() && rule == plan.RequireHealthyControlPlane:
 		// No rule waits for an unhealthy server that prevents no change.
-		w = model.Wait{NeedsOperator: e.State == Blocked, Remedies: []model.WaitRemedy{model.RemedyDeleteMachine}}
+		w = model.Wait{NeedsOperator: e.State == Blocked && areReplaceable(s), Remedies: []model.WaitRemedy{model.RemedyDeleteMachine}}
 	}
 	return plan.Of(rule).OptionsFor(s, w)
+}
+
+// areReplaceable reports whether a server is known to be unhealthy, and etcd works without each such server.
+func areReplaceable(s model.Observation) bool {
+	unhealthy := slices.DeleteFunc(slices.Clone(s.Machines), func(m model.Machine) bool { return !s.IsUnhealthy(&m) })
+	return len(unhealthy) > 0 && !slices.ContainsFunc(unhealthy, func(m model.Machine) bool {
+		member, _ := s.MemberOf(m.Name)
+		othersHaveData := s.Etcd.Members.Known && quorum.AfterRemoval(s.Etcd.Members.Value, member.ID).OK
+		return s.ControlPlane.Datastore != model.External && !othersHaveData
+	})
 }
 
 // withEvidence returns a wait for an unhealthy server with the manager's advice, if the manager waits for the same

@@ -24,6 +24,9 @@ type BlockingObject struct {
 	Stuck bool `json:"stuck,omitzero"`
 	// Unblock is what makes the object stop blocking.
 	Unblock string `json:"unblock"`
+
+	// isSentence is true if Why names its own subject.
+	isSentence bool
 }
 
 // firstStuck returns the kind and name of the first object that is Stuck, empty for none.

@@ -52,14 +52,6 @@ func expectedFaults(s model.Observation, v *verdict.Verdict) []string {
 	return out
 }
 
-// awaitsOnlyStart reports whether only the start of a new server is missing.
-func (e Explanation) awaitsOnlyStart(s model.Observation) bool {
-	awaitsJoin := e.Verdict != nil && e.Verdict.Cause == model.CauseJoin
-	hasOtherWork := e.Action != "" || (len(e.Waits) > 0 && e.Waits[0].Cause != model.CauseUnhealthy)
-	joins := func(m model.Machine) bool { return !m.Deleting && isUnhealthyOnPurpose(s, m, e.Verdict) }
-	return awaitsJoin && !hasOtherWork && slices.ContainsFunc(s.Machines, joins)
-}
-
 // isShortOutage reports whether neither the plugin nor the manager gets an answer, and no operator is needed yet.
 func (e Explanation) isShortOutage() bool {
 	isPlanned := e.DownForRestore || e.DownForRestart

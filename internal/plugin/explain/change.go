@@ -86,7 +86,7 @@ func notInPlace(s model.Observation) []NotInPlace {
 func method(s model.Observation) Method {
 	has := func(test func(model.Machine) bool) bool { return slices.ContainsFunc(s.Machines, test) }
 	switch {
-	case has(func(m model.Machine) bool { return m.Deleting && !m.UpToDate() }):
+	case has(func(m model.Machine) bool { return m.Deleting && !m.UpToDate() && isReplaced(s, m) }):
 		return Replacement
 	case has(func(m model.Machine) bool { return m.Change != nil && m.Change.Step == model.StepEnded }):
 		return ""
@@ -122,7 +122,9 @@ func failedChanges(s model.Observation, d model.Decision) []BlockingObject {
 		}
 		waitsForChange := strings.HasSuffix(w.Message, ": "+c.Message)
 		if w.NeedsOperator && len(w.Blockers) > 0 && waitsForChange {
-			out = append(out, BlockingObject{Machine: m.Name, Kind: "Node", Name: m.NodeName, Why: c.Message, Stuck: true, Unblock: w.Blockers[0].Unblock})
+			out = append(out, BlockingObject{
+				Machine: m.Name, Kind: "Node", Name: m.NodeName, Why: c.Message, Stuck: true, Unblock: w.Blockers[0].Unblock, isSentence: c.Message == c.Refusal,
+			})
 		}
 	}
 	return out

@@ -108,6 +108,8 @@ type Explanation struct {
 	// Warnings and Notes are those of the Summary.
 	Warnings []string `json:"warnings,omitzero"`
 	Notes    []string `json:"notes,omitzero"`
+	// Holds are the holds, and the work that a hold or a pause delays, one sentence each.
+	Holds []string `json:"holds,omitzero"`
 	// Verdict is the reason of the State, nil during a pause.
 	Verdict *verdict.Verdict `json:"verdict,omitzero"`
 	// Doing is the current operation as a phrase.
@@ -169,8 +171,6 @@ type Explanation struct {
 	expected []string
 	// isOutage is true if Doing is a fault of the whole cluster.
 	isOutage bool
-	// isStarting is true if only the start of a new server is missing.
-	isStarting bool
 	// downOnPurpose is true if the workload cluster is not read before its start or during its deletion.
 	downOnPurpose bool
 }
@@ -233,6 +233,7 @@ func Explain(in Input) Explanation {
 	if answer.Topic != verdict.Paused {
 		e.State, e.Verdict = StateOf(j.verdict.State), &j.verdict
 	}
+	e.Holds = j.verdict.Holds(s.ControlPlane.RolloutHeld, e.State == Paused)
 	outage := outageOf(in, j.verdict)
 
 	// What Drover waits for. The advice for the whole cluster can overrule that of a wait.
@@ -245,7 +246,6 @@ func Explain(in Input) Explanation {
 		e.DownForRestart = downForRestart(s)
 		e.downOnPurpose = downOnPurpose(s)
 		e.expected = expectedFaults(s, e.Verdict)
-		e.isStarting = e.awaitsOnlyStart(s)
 	}
 
 	// What happens now, and what follows.
@@ -292,7 +292,7 @@ func count(s model.Observation) Servers {
 		switch {
 		case m.Deleting:
 			out.Leaving++
-			leavesOutdated = leavesOutdated || !m.UpToDate()
+			leavesOutdated = leavesOutdated || (!m.UpToDate() && isReplaced(s, m))
 		case m.UpToDate():
 			out.UpToDate++
 		default:

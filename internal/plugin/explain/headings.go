@@ -18,6 +18,7 @@ const (
 	headWarning   = "Warning"
 	headWaitsOn   = "depends on"
 	headPaused    = "Paused"
+	headHeld      = "Held"
 	headNote      = "Note"
 	headServers   = "Servers"
 	headRotation  = "Rotation"
@@ -53,6 +54,7 @@ func Headings() []Term {
 	return []Term{
 		{headCluster, "The Cluster, its control plane, and the desired version."},
 		{headPaused, "The field or annotation that pauses the control plane."},
+		{headHeld, "A hold or a paused Machine, also while nothing waits for it, and the work that a hold or a pause delays."},
 		{headNote, "A fact that does not need you, such as a missing backup. In a limited view, the waits are those that the manager has reported."},
 		{headServers, "The numbers of servers, and which server a rollout has reached."},
 		{headRotation, "The round and the step of a rotation."},

@@ -125,8 +125,8 @@ func (e Explanation) headline() string {
 
 // cause returns what the control plane waits for. The manager knows better whether a new server is still starting.
 func (e Explanation) cause() model.WaitCause {
-	switch {
-	case e.isStarting:
+	switch awaitsJoin := e.State == InProgress && e.Verdict != nil && e.Verdict.Cause == model.CauseJoin; {
+	case awaitsJoin && len(e.Waits) > 0 && e.Waits[0].Cause == model.CauseUnhealthy:
 		return model.CauseJoin
 	case len(e.Waits) > 0:
 		return e.Waits[0].Cause

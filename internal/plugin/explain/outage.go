@@ -44,12 +44,16 @@ func outageOf(in Input, v verdict.Verdict) outage {
 		return outage{}
 	}
 	switch alarms := quorum.Alarms(s); {
+	case verdict.DataAreLost(&s):
+		return outage{kind: lostContact, doing: "the hosts of all servers are deleted", advice: advice{
+			next: "nothing: no server has the data", options: []string{"create an RKE2Restore (" + model.Manual + "operate/restore.md)"},
+		}}
 	case (v.State != verdict.NeedsOperator || renewsAfterRevert(in)) && downForRestart(s):
 		return outage{kind: notedOutage, doing: "the only server restarts"}
 	case v.Cause == model.CauseQuorumLost:
 		return blocking(quorum.LostMessage, "Drover continues when more than half of the voters work",
 			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts ("+model.Manual+"operate/quorum-lost.md)",
-			"if too many servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)")
+			"if these hosts do not return, follow the runbook: a server that remains may have the data")
 	case v.Cause == model.CauseAlarm && s.Etcd.IsFull() && len(alarms) == 1:
 		return blocking("etcd has the alarm "+model.AlarmNoSpace, "etcd accepts writes again when no member has the alarm",
 			"follow the way out above; do not delete Machines, because a new server gets the same data")
@@ -84,7 +88,6 @@ func withoutContact(doing string) outage {
 	return outage{kind: lostContact, doing: doing, advice: keepMachines("Drover continues when a server responds",
 		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
 		"check the network, the load balancer, and whether a host has another address ("+model.Manual+"operate/unreachable.md)",
-		"if the servers are lost, create an RKE2Restore ("+model.Manual+"operate/restore.md)",
 	)}
 }
 

@@ -42,6 +42,9 @@ func leaving(s model.Observation, d model.Decision) *Leaving {
 			continue
 		}
 		step := stepOf(m, d)
+		if step == plan.ReplacementVotes && !isReplaced(s, m) {
+			step = plan.LoadBalancers
+		}
 		if s.ControlPlane.HasMembers() && !s.Etcd.Members.Known && m.PreTerminateHook {
 			step = min(step, plan.Quorum) // a later step would suggest that the member is removed
 		}
@@ -56,6 +59,13 @@ func leaving(s model.Observation, d model.Decision) *Leaving {
 		}
 	}
 	return nil
+}
+
+// isReplaced reports whether another server takes the place of a leaving one. A surplus server has no replacement.
+func isReplaced(s model.Observation, m model.Machine) bool {
+	isNewer := func(other model.Machine) bool { return !other.Deleting && !other.Created.Before(m.Created) }
+	staying := s.CountMachines(func(other model.Machine) bool { return !other.Deleting })
+	return staying < s.ControlPlane.Replicas || slices.ContainsFunc(s.Machines, isNewer)
 }
 
 // stepOf returns the current step by the wait or the action about the Machine,

@@ -55,6 +55,11 @@ func (e Explanation) Text() string {
 	for _, reason := range e.Paused {
 		p.line(headPaused, "%s", reason)
 	}
+	for _, text := range e.Holds {
+		if !slices.ContainsFunc(e.Waits[:min(len(e.Waits), mostWaits)], func(w Wait) bool { return w.Message == text }) {
+			p.line(headHeld, "%s", cut(text, 2*mostDetail))
+		}
+	}
 	if e.Limited != "" {
 		p.line(headNote, "limited view: %s. The waits are those that the controller reported", e.Limited)
 	}
@@ -229,7 +234,10 @@ func (e Explanation) writeBlockingObjects(p *page) {
 		if slices.ContainsFunc(e.BlockingObjects, func(other BlockingObject) bool { return other.Name == o.Name && other.Machine != o.Machine }) {
 			name += " of Machine " + o.Machine
 		}
-		p.line(e.blockedBy(o.Stuck), "%s %s: %s%s", o.Kind, name, o.Why, since(o.Since, e.Now))
+		if !o.isSentence {
+			o.Why = o.Kind + " " + name + ": " + o.Why
+		}
+		p.line(e.blockedBy(o.Stuck), "%s%s", o.Why, since(o.Since, e.Now))
 	}
 }
 

@@ -98,8 +98,15 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	for _, column := range t.columns() {
 		out[column] = cmp.Or(explain.Printable(all[column]), "-")
 	}
-	out[colMessage] = explain.Printable(strings.Join(slices.DeleteFunc(slices.Concat([]string{c.Message, c.overridesText()}, c.Warnings, c.Notes), func(s string) bool { return s == "" }), "; "))
+	out[colMessage] = explain.Printable(strings.Join(c.messages(), "; "))
 	return out
+}
+
+// messages returns all that a view says about a cluster beside its State, the most important first.
+func (c Cluster) messages() []string {
+	holds := slices.DeleteFunc(slices.Clone(c.Holds), func(text string) bool { return text == c.Message })
+	all := slices.Concat([]string{c.Message}, holds, []string{c.overridesText()}, c.Warnings, c.Notes)
+	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
 func mark(applies bool, text string) string {

@@ -39,12 +39,16 @@ type Cluster struct {
 	Rule string `json:"rule,omitzero"`
 	// Since is when the subject of Message began, zero if unknown.
 	Since time.Time `json:"since,omitzero"`
+	// Holds are the holds, and the work that a hold or a pause delays, one sentence each.
+	Holds []string `json:"holds,omitzero"`
 	// Warnings need an operator in any State, one sentence each.
 	Warnings []string `json:"warnings,omitzero"`
 	// WarningRunbook is the URL of the page about the first warning.
 	WarningRunbook string `json:"-"`
 	// Notes need no operator, one sentence each.
 	Notes []string `json:"notes,omitzero"`
+	// Messages are the Message, the Holds, the last override of a PDB, the Warnings and the Notes, as the views show them.
+	Messages []string `json:"messages"`
 	// KeysUnchecked is true if the labels and annotations of the Cluster were not checked, because the user may not read
 	// Clusters.
 	KeysUnchecked bool `json:"keysUnchecked,omitzero"`
@@ -159,6 +163,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 	c.State = cmp.Or(words[a.Topic], Waiting) // a later release can have other activities
 	c.Answer, c.NeedsOperator, c.Runbook = a.State, a.State == verdict.NeedsOperator, a.Runbook
 	c.Message, c.Rule, c.Since = text.message, text.rule, text.since.UTC()
+	c.Holds = r.holds(f)
 	isOutdated := f.IsPaused || a.Topic == f.Unreported
 	c.NoManager = f.IsLate && a.Topic == f.Unreported
 	if s.Verdict != nil && !isOutdated {
@@ -175,6 +180,7 @@ func Describe(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now
 		c.noteWorkers(owner)
 		c.noteUnknownCertificates()
 	}
+	c.Messages = c.messages()
 	return c
 }
 

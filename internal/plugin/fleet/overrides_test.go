@@ -21,5 +21,6 @@ func TestAnOverriddenPDBIsShownAfterTheRollout(t *testing.T) {
 	g.Expect(c).To(And(HaveField("State", Ready), HaveField("NeedsOperator", false)))
 	g.Expect((&Table{}).Lines([]Cluster{c}, p.Now, 0)[1]).To(HaveSuffix(
 		"PDB overridden: the drain before the deletion of Machine cp-a ended with 1 pod that a PDB protects (shop/cart-0); no backup"))
+	g.Expect(c.Messages).To(ContainElement(HavePrefix("PDB overridden")), "the texts of the page")
 	g.Expect(json.Marshal(c)).To(ContainSubstring(`"pdbOverrides":[{"machine":"cp-a"`))
 }

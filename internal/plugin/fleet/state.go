@@ -16,6 +16,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/verdict"
@@ -116,8 +117,10 @@ func (r reader) text(f verdict.Facts, topic verdict.Topic) reading {
 		}
 	}
 	switch {
-	case f.State == verdict.NeedsOperator:
+	case f.State == verdict.NeedsOperator && topic == verdict.Unhealthy: // the message may be that of a condition
 		return reading{message: oneLine(f.Message), rule: f.Rule, since: f.Since}
+	case f.State == verdict.NeedsOperator:
+		return reading{message: f.Message, rule: f.Rule, since: f.Since}
 	case len(f.Waits) > 0:
 		return reading{message: explain.Message(f.Waits[0]), rule: f.Waits[0].Rule, since: r.cp.Status.Waits[0].Since.Time}
 	case topic == verdict.Deleting:
@@ -144,6 +147,25 @@ func (r reader) paused() reading {
 		v.message = "the deletion waits: " + v.message
 	}
 	return v
+}
+
+// holds reads the hold from the object, because no manager reports during a pause. For the same reason, the verdict lacks
+// the work that was requested since.
+func (r reader) holds(f verdict.Facts) []string {
+	f.Pending = slices.Clone(f.Pending)
+	if f.IsPaused && r.cp.Status.ObservedGeneration < r.cp.Generation {
+		f.Pending = append(f.Pending, "a change of the spec")
+	}
+	if at := r.cp.Spec.Rollout.RebootAfter.Time; cameDue(at, r.paused().since, r.now) {
+		f.Pending = append(f.Pending, "the reboots for spec.rollout.rebootAfter")
+	}
+	reason, _ := desired.Hold(r.cp)
+	return f.Holds(reason, f.IsPaused)
+}
+
+// cameDue reports whether a time has passed during a pause whose begin is known.
+func cameDue(at, paused, now time.Time) bool {
+	return !paused.IsZero() && at.After(paused) && !at.After(now)
 }
 
 // restoredLabel is on each object that Velero has restored. Such an object has lost its status, and is not new.

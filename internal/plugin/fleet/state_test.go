@@ -155,7 +155,7 @@ func TestStates(t *testing.T) {
 		{"restoring!", "1", "wait of accept_loss_before_restore"}:                              {down, waits(plan.AcceptLossBeforeRestore, true)},
 		{"deleting", "1", "Waiting for: a; b"}:                                                 {down, deleted, overdue, condition("Deleting", "True", "", "Waiting for:\n* a\n* b")},
 		{"deleting!", "-", "the manager has not reported on the deletion"}:                     {deleted, noStatus},
-		{"paused!", "?", "Cluster spec.paused is set to true"}:                                 {paused, edited(0)},
+		{"paused!", "?", "Cluster spec.paused is set to true; pending: a change of the spec"}:  {paused, edited(0)},
 		{"paused!", "?", "the deletion waits: Cluster spec.paused is set to true"}:             {paused, deleted},
 		{"paused!", "?", "the control plane has the annotation cluster.x-k8s.io/paused"}:       {func(cp *plane) { cp.Annotations = map[string]string{clusterv1.PausedAnnotation: ""} }},
 		{"stale", "1", "the manager has not reported on the current spec"}:                     {waits("corrected", true), edited(time.Second)},
@@ -271,4 +271,37 @@ func TestWorkersThatLagAreNoted(t *testing.T) {
 	if got, want := append(got, notes("v1.36.3+rke2r1")), []string{"", "workers run 1.35.6r2", "workers are not up-to-date"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+func TestAStaleStatusCountsFromTheEditOfTheSpec(t *testing.T) {
+	wrote := func(d time.Duration, subresource, fields string) metav1.ManagedFieldsEntry {
+		return metav1.ManagedFieldsEntry{Time: new(ago(d)), Subresource: subresource, FieldsV1: metav1.NewFieldsV1(fields)}
+	}
+	const spec, annotation = `{"f:spec":{}}`, `{"f:metadata":{}}`
+	reported := wrote(day, "status", `{"f:status":{"f:observedGeneration":{}}}`)
+	for name, c := range map[string]struct {
+		entries []metav1.ManagedFieldsEntry
+		isLate  bool
+	}{
+		"a new edit":              {[]metav1.ManagedFieldsEntry{reported, wrote(time.Second, "", spec)}, false},
+		"an annotation came last": {[]metav1.ManagedFieldsEntry{reported, wrote(time.Hour, "", spec), wrote(time.Second, "", annotation)}, true},
+		"scaled":                  {[]metav1.ManagedFieldsEntry{reported, wrote(time.Hour, "scale", spec)}, true},
+		"a field was removed":     {[]metav1.ManagedFieldsEntry{reported, wrote(day, "", spec)}, false},
+	} {
+		got := summary(func(cp *plane) { cp.Generation++; cp.ManagedFields = c.entries })
+		NewWithT(t).Expect(got).To(And(HaveField("State", Stale), HaveField("NeedsOperator", c.isLate)), name)
+	}
+}
+
+func TestARestoredControlPlaneIsNotNew(t *testing.T) {
+	got := summary(func(cp *plane) {
+		cp.Status, cp.OwnerReferences, cp.CreationTimestamp = controlplanev1.RKE2ControlPlaneStatus{}, nil, ago(0)
+		cp.Labels = map[string]string{restoredLabel: "nightly"}
+	})
+	NewWithT(t).Expect(got).To(And(HaveField("State", Unknown), HaveField("Message", HavePrefix("no status"))))
+}
+
+func TestAPauseOfTheClusterShowsBeforeTheCondition(t *testing.T) {
+	owner := &clusterv1.Cluster{Spec: clusterv1.ClusterSpec{Paused: new(true)}}
+	NewWithT(t).Expect(Describe(owner, summary().Object, now).State).To(Equal(Paused))
 }

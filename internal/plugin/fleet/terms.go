@@ -50,7 +50,7 @@ var columnMeanings = map[string]string{
 	colCert:     `The time until the first certificate of a server or a worker expires. "!" means soon, and "?" that the time of a worker is unknown.`,
 	colSince:    "The age of the wait or the problem in MESSAGE.",
 	colRule:     "The rule that waits (docs/rules.md). Only with -o wide.",
-	colMessage:  "What the control plane waits for, or else the reason of the state. Warnings and notes follow.",
+	colMessage:  "What the control plane waits for, or else the reason of the state. Holds, the work that they delay, warnings and notes follow.",
 }
 
 // ColumnTerms returns all columns that a Table can have, with their meanings.

@@ -119,7 +119,8 @@ func (f *forecaster) run() error {
 	for limit := 100 * (1 + len(f.first.Machines) + f.first.ControlPlane.Replicas); limit > 0 && !seen[f.world]; limit-- {
 		seen[f.world] = true
 		before := f.world
-		if d = plan.Decide(f.look()); !f.follow(d) {
+		d = plan.Decide(f.look())
+		if !f.follow(d) {
 			return nil
 		}
 		if d.Action != nil && f.world == before {

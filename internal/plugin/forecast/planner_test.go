@@ -5,13 +5,13 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/test/support/forecasttest"
-	"github.com/drover-project/drover/test/support/storytest"
+	"github.com/drover-project/drover/test/support/walktest"
 )
 
 func TestAForecastBeginsWithThePlannersDecision(t *testing.T) {
 	for seed := range uint64(40) {
 		hasFailed := false
-		storytest.Walk(seed, func(s model.Observation, servers string) {
+		walktest.Walk(seed, func(s model.Observation, servers string) {
 			if text := forecasttest.Disagreement(s); text != "" && !hasFailed {
 				hasFailed = true
 				t.Errorf("story %d: %s\n%s", seed, text, servers)

@@ -63,6 +63,9 @@ func readDetails(ctx context.Context, r client.Reader, c fleet.Cluster) details 
 		Waits: waitsOf(c.Waits), Conditions: conditionsOf(cp),
 		Held: ptr.Deref(cp.Status.Rollout, controlplanev1.RolloutStatus{}).Held,
 	}
+	for i, w := range d.Waits {
+		d.Waits[i].Next = explain.Next(w.Rule, int(max(c.Replicas.Desired, c.Replicas.Current)))
+	}
 	var reads sync.WaitGroup
 	reads.Go(func() { d.Snapshots = readSnapshots(ctx, r, cp.Namespace, cluster) })
 	reads.Go(func() { d.Restores = readRestores(ctx, r, cp.Namespace, cluster) })
@@ -92,7 +95,7 @@ func waitsOf(reported []controlplanev1.Wait) []wait {
 		if w.NeedsOperator {
 			w.Runbook = verdict.Runbook(report.WaitOf(w))
 		}
-		shown := wait{Wait: *w.DeepCopy(), Why: rule.Why, Next: rule.Next}
+		shown := wait{Wait: *w.DeepCopy(), Why: rule.Why}
 		if explain.TakesAdvice(report.WaitOf(w)) {
 			shown.Options = rule.OptionsFor(model.Observation{}, report.WaitOf(w))
 		} else {

@@ -29,6 +29,8 @@ type server struct {
 	// Ready is the status of the condition Ready, and NotReady its message unless the status is true.
 	Ready    metav1.ConditionStatus `json:"ready"`
 	NotReady string                 `json:"notReady,omitzero"`
+	// NotOwned is true if the Machine has the labels of a server, and another owner or none.
+	NotOwned bool `json:"notOwned,omitzero"`
 	// Outdated are the differences from the spec.
 	Outdated []string  `json:"outdated,omitzero"`
 	Progress *progress `json:"progress,omitzero"`
@@ -48,13 +50,19 @@ type progress struct {
 }
 
 func readServers(ctx context.Context, r client.Reader, cp *controlplanev1.RKE2ControlPlane, cluster string) part[server] {
-	machines, _, err := scope.Machines(ctx, r, cp, cluster)
+	machines, foreign, err := scope.Machines(ctx, r, cp, cluster)
 	if err != nil {
 		return part[server]{Problem: problem("machines", cp.Namespace, err)}
 	}
 	var out []server
 	for _, m := range machines.SortedByCreationTimestamp() {
 		out = append(out, serverOf(cp, m))
+	}
+	// Such a Machine may run a server, as after a restore of the management cluster.
+	for _, m := range foreign.SortedByCreationTimestamp() {
+		s := serverOf(cp, m)
+		s.NotOwned, s.Progress = true, nil
+		out = append(out, s)
 	}
 	return partOf(out)
 }
@@ -106,6 +114,9 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 		return p
 	}
 	step := explain.ReportedStep(observed, waits)
+	if isSurplus := ptr.Deref(cp.Status.ReadyReplicas, 0) >= cp.Spec.ReplicasOrDefault(); isSurplus && len(waits) == 0 {
+		step = max(step, plan.LoadBalancers) // the server waits for no replacement
+	}
 	p.Step = int(step)
 	p.Title = "waits until " + step.String()
 	return p

@@ -16,9 +16,8 @@ const view = byId("cluster", HTMLElement);
  */
 export function showCluster(c, details, problem) {
   const waits = details?.waits ?? [];
-  const unexplained =
-    waits.some((w) => w.message === c.message) || !details ? [...(c.warnings ?? []), ...(c.notes ?? [])] : summary.messages(c);
-  const notes = [...unexplained, ...(details?.held ?? []).filter((text) => !waits.some((w) => w.message.includes(text)))];
+  const isExplained = (/** @type {string} */ text) => waits.some((w) => w.message.includes(text)) || (!details && text === c.message);
+  const notes = [...new Set([...c.messages, ...(details?.held ?? [])])].filter((text) => !isExplained(text));
   const isLinkedBelow = waits.some((w) => w.message === c.message && w.runbook);
   const help = el("dl", {}, ...runbook(!isLinkedBelow && c.runbook), ...more(c));
   update(
@@ -26,7 +25,7 @@ export function showCluster(c, details, problem) {
     el("div", "title", title(c.name), summary.state(c), el("span", "muted", `RKE2ControlPlane ${c.namespace}/${c.controlPlane}`)),
     facts(c),
     problem && el("p", "card bad", problem),
-    notes.length > 0 && card(c.needsOperator, ...notes.map((text) => el("h2", {}, sentence(text))), help),
+    notes.length > 0 && card(summary.groupOf(c) === "operator", ...notes.map((text) => el("h2", {}, sentence(text))), help),
     ...waits.map((w) => wait(w, c)),
     ...(details ? tables(c, details) : [!problem && el("p", "card muted", "Loading")]),
   );

@@ -7,6 +7,7 @@ import { listenToKeys } from "./keys.js";
 import { onFilter, showOverview } from "./overview.js";
 import { addressOf, currentRoute } from "./route.js";
 import { focusRow } from "./rows.js";
+import { groupOf } from "./summary.js";
 
 /** @import { Filter } from "./route.js" */
 /** @import { Changes, Cluster, Details } from "./types.js" */
@@ -84,7 +85,7 @@ function show() {
   } else {
     showOverview(clusters, filter);
   }
-  const urgent = [...clusters.values()].filter((c) => c.needsOperator).length;
+  const urgent = [...clusters.values()].filter((c) => groupOf(c) === "operator").length;
   document.title = cluster ? `${cluster.name} · Drover` : `${urgent ? `(${urgent}) ` : ""}Drover`;
 }
 

@@ -2,7 +2,7 @@
 import { byId, el, update } from "./dom.js";
 import { mark } from "./format.js";
 import { showRows } from "./rows.js";
-import { groupOf, groups, messages } from "./summary.js";
+import { groupOf, groups } from "./summary.js";
 
 /** @import { Filter } from "./route.js" */
 /** @import { Cluster } from "./types.js" */
@@ -33,7 +33,7 @@ function matches(c, words) {
   const slot = c.hasPlace ? "has a slot" : "";
   const wave = c.wave === undefined ? "" : `wave:${c.wave}`;
   const versions = (c.versions ?? []).map((v) => v.version);
-  const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, slot, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();
+  const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, slot, c.version, ...versions, ...c.messages].join(" ").toLowerCase();
   const fleet = c.fleet ? `fleet:${c.fleet}`.toLowerCase() : "";
   return words.every((word) => word === wave || word === fleet || text.includes(word));
 }

@@ -40,7 +40,7 @@ function makeCurrent(link) {
  * @param {Cluster} c
  */
 function cells(key, c) {
-  const message = summary.messages(c).join("; ");
+  const message = c.messages.join("; ");
   const name = el("a", { href: `#/${key}`, tabindex: "-1" }, c.name);
   const slot = c.hasPlace && el("span", { class: "tag", title: "The rollout has one of the rollout slots" }, "has a slot");
   const wave = c.wave !== undefined && el("span", { class: "tag", title: "Later waves wait for earlier waves" }, `wave ${c.wave}`);

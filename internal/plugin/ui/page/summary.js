@@ -7,40 +7,31 @@ import { age, expiry, mark, steps } from "./format.js";
 /** The groups of states that the overview counts and filters by. */
 export const groups = {
   operator: { label: "Need an operator", tone: "bad" },
+  held: { label: "Held or paused", tone: "warn" },
   progress: { label: "In progress", tone: "busy" },
   waiting: { label: "Waiting", tone: "muted" },
   ready: { label: "Ready", tone: "good" },
 };
 
-// For the status of a manager that reports no verdict.
-const changing = ["restoring", "repairing", "rotating", "rolling-out", "scaling", "provisioning", "deleting"];
-const notUrgent = ["at-risk", "paused", "held"];
+/** @type {Record<Cluster["answer"], keyof typeof groups>} */
+const groupOfAnswer = { NeedsOperator: "operator", Progressing: "progress", Waiting: "waiting", Settled: "ready" };
 
 /**
+ * An operator has asked for a hold or a pause, so neither is counted as a problem.
  * @param {Cluster} c
  * @returns {keyof typeof groups}
  */
 export function groupOf(c) {
-  if (c.needsOperator) return "operator";
-  if (c.state === "ready") return "ready";
-  if (c.verdict) return c.verdict.state === "Waiting" ? "waiting" : "progress";
-  return changing.includes(c.state) ? "progress" : "waiting";
+  const isIntended = (c.state === "held" || c.state === "paused") && !c.warnings;
+  return isIntended ? "held" : groupOfAnswer[c.answer];
 }
 
 /** @param {Cluster} c */
 export function state(c) {
-  const tone = notUrgent.includes(c.state) ? "warn" : groups[groupOf(c)].tone;
+  const tone = c.state === "at-risk" ? "warn" : groups[groupOf(c)].tone;
   const element = mark(tone, c.state);
-  if (c.needsOperator) element.append(el("span", "for-readers", ", needs an operator"));
+  if (groupOf(c) === "operator") element.append(el("span", "for-readers", ", needs an operator"));
   return element;
-}
-
-/**
- * Returns what the cluster waits for, and its warnings.
- * @param {Cluster} c
- */
-export function messages(c) {
-  return [c.message ?? "", ...(c.warnings ?? []), ...(c.notes ?? [])].filter(Boolean);
 }
 
 /**

@@ -58,6 +58,7 @@ function progress(p) {
 
 /** @param {Server} s */
 function activity(s) {
+  if (s.notOwned) return "The control plane does not own this Machine.";
   if (s.progress) return progress(s.progress);
   return [s.outdated && el("div", {}, `Outdated: ${s.outdated.join("; ")}`), aside(s.notReady)];
 }

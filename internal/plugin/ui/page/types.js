@@ -6,13 +6,14 @@
  * @property {string} name
  * @property {string} controlPlane
  * @property {string} state
+ * @property {"Settled" | "Progressing" | "Waiting" | "NeedsOperator"} answer
  * @property {boolean} needsOperator
+ * @property {string[]} messages
  * @property {string} [runbook]
  * @property {{ state: "Settled" | "Progressing" | "Waiting" | "NeedsOperator" }} [verdict]
  * @property {string} [message]
  * @property {string} [since]
  * @property {string[]} [warnings]
- * @property {string[]} [notes]
  * @property {string} version
  * @property {{ version: string, replicas?: number }[]} [versions]
  * @property {{ desired: number, current: number, ready: number, upToDate?: number }} replicas
@@ -70,6 +71,7 @@
  * @property {string} created
  * @property {string} ready
  * @property {string} [notReady]
+ * @property {boolean} [notOwned]
  * @property {string[]} [outdated]
  * @property {Progress} [progress]
  */

@@ -1,4 +1,5 @@
-package storytest
+// Package walktest makes random stories.
+package walktest
 
 import (
 	"math/rand/v2"
@@ -6,6 +7,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/support/storytest"
 )
 
 // Walk calls look for each observation of one random story with faults. The same seed gives the same story. servers
@@ -21,7 +23,7 @@ func Walk(seed uint64, look func(s model.Observation, servers string)) {
 			o.Budget[f] = 1
 		}
 	}
-	stage := NewStage(o)
+	stage := storytest.NewStage(o)
 	for range 60 {
 		look(stage.Observation(), strings.Join(stage.Servers(), "\n"))
 		if stage.World.FreeIndex() < 0 {
