@@ -43,13 +43,13 @@ var changeSharedSecretAlone = Rule{
 		_, unsettled := v.unsettled()
 		stalls := a.State == model.CallUnknown || (a.State == model.CallRunning && a.For >= SlowCall)
 		canWait := a.State == model.CallDue || (a.State == model.CallFailed && repairsFirst)
-		const check = "check RKE2 on the host (" + model.Manual + "operate/rotation-stuck.md), or restore a snapshot"
+		const check = "check RKE2 on the host (" + model.Manual + "operate/rotation-stuck.md); " + lastResort
 		switch {
 		case a.State == model.CallDone:
 			return v.advance(model.RotationRestart, r.Round)
 		case mayHoldKey && (called < 0 || v.isLost(v.machines[called])):
-			return wait(forOperator(v.rotationWait(fmt.Sprintf("Machine %s is lost, and may have the only copy of the new encryption key", a.Machine),
-				"repair the server ("+model.Manual+"operate/rotation-stuck.md), or restore the snapshot from before the rotation"),
+			return wait(forOperator(v.rotationWait(fmt.Sprintf("Machine %s no longer serves, and may have the only copy of the new encryption key", a.Machine),
+				"repair the server ("+model.Manual+"operate/rotation-stuck.md); only if its disk is lost too, restore the snapshot from before the rotation"),
 				model.CauseFailed, model.RemedyRepairServer, model.RemedyRestore))
 		case repairsFirst && slices.ContainsFunc(v.machines, v.isLost):
 			// RKE2 refuses the call while the Node of a lost server shows another stage, so the repair comes first.

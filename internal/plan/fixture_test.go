@@ -8,6 +8,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/test/support/forecasttest"
 )
 
 var now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -171,6 +172,9 @@ func run(t *testing.T, cases []tcase) {
 				t.Errorf("neither action nor wait")
 			}
 			checkWaits(t, d)
+			if problem := forecasttest.Disagreement(tc.given); problem != "" {
+				t.Error(problem)
+			}
 			if tc.blames != "" && !blames(d, tc.blames) {
 				t.Errorf("no wait blames %q: %+v", tc.blames, d.Waits)
 			}

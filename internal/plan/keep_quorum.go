@@ -20,7 +20,7 @@ var keepQuorum = Rule{
 	Next:     "another voter leads and the member is removed",
 	Options: []Option{
 		{text: "repair the servers with unhealthy members", deletion: ", or delete their Machines if they are not deleted yet"},
-		{text: "without a quorum no member can be removed: create an RKE2Restore (" + model.Manual + "operate/restore.md)"},
+		{text: "without a quorum no member can be removed: bring the servers back, or see " + model.RunbookQuorumLost},
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()

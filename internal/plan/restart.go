@@ -278,7 +278,7 @@ func (v *view) wayOut(m *model.Machine) (string, []model.WaitRemedy) {
 	case m.IsDue(model.ForRotation):
 		return v.wayOutOfRotation(m)
 	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
-		return repair + ", or restore a snapshot (" + model.Manual + "operate/restore.md); do not delete the Machine, because etcd needs its member",
+		return repair + "; do not delete the Machine, because etcd needs its member; " + lastResort,
 			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyRestore}
 	case m.Change.Desired && !m.Change.Purpose.ComesAfterChanges():
 		return repair + ", or delete the Machine; if the change is the cause, set the spec back first",

@@ -78,6 +78,9 @@ func (v *view) cannotCreateRestored() (model.Wait, bool) {
 
 const afterConfirmation = "all servers are deleted, and a new server starts with the restored data; without a bucket, the only server restores the data itself"
 
+// lastResort is the advice for a server that may still have the newest data.
+const lastResort = "only if no repair works, restore a snapshot, which loses all later changes (" + model.Manual + "operate/restore.md)"
+
 // supersede is the way out of a started restore. The deletion of its RKE2Restore ends nothing.
 const supersede = "if the restore can't finish, create another RKE2Restore, which supersedes this one"
 

@@ -171,7 +171,7 @@ func (v *view) wayOutOfRotation(m *model.Machine) (string, []model.WaitRemedy) {
 	if v.isSpare(m) && (v.allowed.permits(model.ClassJoin) || v.Unreachable(m).IsYes()) {
 		return restartByHand + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRestartServer, model.RemedyDeleteMachine}
 	}
-	return restartByHand + ", or restore a snapshot; do not delete the Machine, because no replacement could join",
+	return restartByHand + "; do not delete the Machine, because no replacement could join; " + lastResort,
 		[]model.WaitRemedy{model.RemedyRestartServer, model.RemedyRestore}
 }
 

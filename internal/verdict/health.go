@@ -105,7 +105,7 @@ func (j *judge) forContact(c concern) concern {
 // not respond, or whose Machine the control plane does not own, may have the data.
 func DataAreLost(s *model.Observation) bool {
 	responds := len(s.Etcd.Leaderless) > 0 || slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Answers.Value })
-	mayExist := len(s.ControlPlane.ForeignMachines) > 0 || slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.HostGone() })
+	mayExist := len(s.ControlPlane.ForeignMachines) > 0 || slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.HostGone().IsYes() })
 	return s.ControlPlane.Datastore != model.External && !responds && !mayExist
 }
 

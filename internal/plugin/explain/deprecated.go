@@ -36,7 +36,7 @@ func (e Explanation) verdictOfEarlierManager(in Input, d model.Decision, objects
 // blocks reports whether a blocker needs an operator.
 func blocks(s model.Observation, w model.Wait, b model.Blocker) bool {
 	m, isServer := s.MachineByName(b.Name)
-	isNew := isServer && !m.HostGone() && s.Now.Sub(m.Created) < model.JoinTime
+	isNew := isServer && !m.HostGone().IsYes() && s.Now.Sub(m.Created) < model.JoinTime
 	switch {
 	case w.Cause == model.CauseWork, verdict.IsPlanned(w.Cause):
 		return false

@@ -235,7 +235,7 @@ func (f *forecaster) completeComponents(m *model.Machine, was model.Machine) {
 	// A restart may be the cause of a fault, and a change may be the repair.
 	h := f.history[m.Name]
 	changeRepairs := h.prepared && (h.version != "" || m.MayBeDownForRestart())
-	isRepaired := Recovers(was) || changeRepairs || !m.NodeReady()
+	isRepaired := Recovers(was) || changeRepairs || !m.NodeReady().IsYes()
 	m.Components = maps.Clone(was.Components)
 	maps.DeleteFunc(m.Components, func(_ string, c model.Fact[bool]) bool { return isRepaired || (!c.Known && was.MirrorRefusal == "") })
 	if m.HasUnhealthyComponent() && f.first.ControlPlane.InPlace != model.InPlaceNever {

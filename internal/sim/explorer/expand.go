@@ -121,7 +121,7 @@ func (x *expander) unread(w *environment.World, v environment.View, read *Verdic
 		x.carryOut(w, &v, x.judge(&v), Move{Unread: sources})
 		for i := first; i < len(x.out); i++ {
 			if s := &x.out[i]; s.breach == "" {
-				s.breach = guessBreach(s.move.Choice, read)
+				s.breach = guessBreach(w, s.move.Choice, read)
 			}
 		}
 	}
@@ -149,7 +149,11 @@ func (x *expander) unread(w *environment.World, v environment.View, read *Verdic
 
 // guessBreach checks that a failed read does not cause what Drover would not do after a complete read (I6). Steps that
 // only come first in the order of the rules, and decide nothing about this Machine, leave that open.
-func guessBreach(c *environment.Choice, read *Verdict) string {
+func guessBreach(w *environment.World, c *environment.Choice, read *Verdict) string {
+	stays := func(s environment.Server) bool { return s.Machine == environment.Staying }
+	if c.Verb == environment.Create && !slices.ContainsFunc(w.Servers[:], stays) {
+		return "" // a server is missing, whatever a read shows
+	}
 	mayLeadToIt := func(other environment.Choice) bool {
 		switch other.Verb {
 		case c.Verb, environment.MoveVirtualIP, environment.EndChange, environment.RestoreHooks, environment.Delete:

@@ -182,12 +182,15 @@ func removeByHand(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine)
 
 // pictureAtRest waits until Cluster API has followed the restarts of a rotation in all statuses.
 func pictureAtRest(ctx context.Context, c *harness.Cluster) (p *harness.Picture) {
+	var since time.Time
 	c.WaitNone(ctx, "all statuses to stay as they are", func(ctx context.Context) []string {
-		p = c.Picture(ctx)
-		_, changed := c.Run.Watch(ctx, 20*time.Second, func(ctx context.Context) ([]string, error) {
-			return harness.Diff(p.Status(), c.Picture(ctx).Status()), nil
-		})
-		return changed
+		if now := c.Picture(ctx); p == nil || len(harness.Diff(p.Status(), now.Status())) > 0 {
+			p, since = now, time.Now()
+		}
+		if time.Since(since) < 20*time.Second {
+			return []string{"a status has just changed"}
+		}
+		return nil
 	})
 	return p
 }
