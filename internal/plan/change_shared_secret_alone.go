@@ -26,6 +26,7 @@ var changeSharedSecretAlone = Rule{
 	SubjectRunbook: model.RunbookRotationStuck,
 	Why:            "A server that joins while the key or the token changes gets the previous one. A server that leaves may have the only copy of the new key.",
 	Next:           "all servers restart, one after the other",
+	NextAlone:      "the server restarts",
 	Options: []Option{
 		{text: "if a call fails, read the cause in the log of the server: journalctl -u rke2-server (" + model.Manual + "operate/rotation-stuck.md)"},
 		{text: "if the server is permanently lost, restore the snapshot from before the rotation (" + model.Manual + "operate/restore.md)"},

@@ -12,7 +12,8 @@ var deletePreviousNodes = Rule{
 	Activity:       Restoring,
 	SubjectRunbook: model.RunbookRestoreStuck,
 	Why:            "The restored data contain the Nodes of the previous servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
-	Next:           "the restore is completed; with more than one replica, further servers join one after the other",
+	Next:           "the other servers join one after the other",
+	NextAlone:      "the restore ends",
 	Options:        []Option{{text: "check the API server of the restored server"}, {text: supersede}},
 	priority:       operating,
 	decide: func(v *view) (model.Decision, bool) {

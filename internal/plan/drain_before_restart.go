@@ -12,12 +12,13 @@ const DrainBeforeRestart = "drain_before_restart"
 // drainBeforeRestart drains the Node before its minor version changes or its host reboots. Pods keep running
 // during every other restart.
 var drainBeforeRestart = Rule{
-	Name:     DrainBeforeRestart,
-	Activity: Restarting,
-	Patience: stepPatience,
-	Runbook:  model.RunbookStuckDrain,
-	Why:      "Kubernetes does not support a new minor version of the kubelet under running pods. A reboot would end the pods without regard to their PDBs.",
-	Next:     "another voter leads and RKE2 restarts",
+	Name:      DrainBeforeRestart,
+	Activity:  Restarting,
+	Patience:  stepPatience,
+	Runbook:   model.RunbookStuckDrain,
+	Why:       "Kubernetes does not support a new minor version of the kubelet under running pods. A reboot would end the pods without regard to their PDBs.",
+	Next:      "another voter leads and RKE2 restarts",
+	NextAlone: "RKE2 restarts",
 	Options: []Option{
 		{text: "free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod"},
 		{text: "to cancel the drain, hold the rollout or set the spec back"},

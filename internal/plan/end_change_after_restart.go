@@ -9,13 +9,14 @@ const EndChangeAfterRestart = "end_change_after_restart"
 // the host and Drover both find the server healthy. After a change of the spec, the Machine must show what its host runs, so
 // that the next change begins from there.
 var endChangeAfterRestart = Rule{
-	Name:     EndChangeAfterRestart,
-	Activity: Restarting,
-	Runbook:  model.RunbookInPlaceFails,
-	Why:      "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
-	Next:     "the next server restarts, unless the host has reverted the change",
-	Options:  []Option{noAction},
-	priority: essential,
+	Name:      EndChangeAfterRestart,
+	Activity:  Restarting,
+	Runbook:   model.RunbookInPlaceFails,
+	Why:       "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
+	Next:      "the next server restarts, unless the host has reverted the change",
+	NextAlone: "the change ends",
+	Options:   []Option{noAction},
+	priority:  essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			if !canEnd(m) || m.Change.Step != model.StepSwitch {

@@ -38,11 +38,21 @@ type Rule struct {
 	Step Step
 	// Next says what follows when the rule has nothing to wait for any more.
 	Next string
+	// NextAlone replaces a Next that speaks of other servers, in a control plane with one server.
+	NextAlone string
 	// Options are what an operator can do to end a wait sooner. OptionsFor chooses those that apply.
 	Options []Option
 
 	priority priority
 	decide   func(*view) (model.Decision, bool)
+}
+
+// NextFor returns what follows in a control plane that has, or is to have, this number of servers.
+func (r Rule) NextFor(servers int) string {
+	if servers == 1 && r.NextAlone != "" {
+		return r.NextAlone
+	}
+	return r.Next
 }
 
 // rules is the order of precedence.

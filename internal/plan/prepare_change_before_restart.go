@@ -21,6 +21,7 @@ var prepareChangeBeforeRestart = Rule{
 	SubjectRunbook: model.RunbookInPlaceFails,
 	Why:            "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
 	Next:           "the servers restart one after the other",
+	NextAlone:      "the server restarts",
 	Options: []Option{
 		{text: "correct what the message names: Drover tries again after 2 minutes, and for a new release less often each time"},
 		{text: "correct the spec, or set the spec back: nothing has changed", applies: preparesNoRenewal},

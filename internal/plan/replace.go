@@ -62,7 +62,7 @@ func (v *view) isLast(m *model.Machine, counts func(model.Truth) bool) bool {
 	if v.IsUnhealthy(m) || v.hasUnhealthyMember(m) {
 		return v.isLastAPIServer(m, counts)
 	}
-	healthy := func(other *model.Machine) bool { return counts(v.IsHealthy(other).IsYes()) }
+	healthy := func(other *model.Machine) bool { return counts(v.IsHealthy(other)) }
 	return !slices.ContainsFunc(v.staying, healthy) && v.remainingAfter(m, healthy) < max(1, v.votersToKeep())
 }
 

@@ -11,11 +11,12 @@ const StartFirstServerAlone = "start_first_server_alone"
 
 // startFirstServerAlone creates the server that starts the cluster, once.
 var startFirstServerAlone = Rule{
-	Name:     StartFirstServerAlone,
-	Activity: Adding,
-	Runbook:  model.RunbookNoJoin,
-	Why:      "Two first servers would start two separate clusters with the same name.",
-	Next:     "the control plane is initialized; with more than one replica, further servers join one after the other",
+	Name:      StartFirstServerAlone,
+	Activity:  Adding,
+	Runbook:   model.RunbookNoJoin,
+	Why:       "Two first servers would start two separate clusters with the same name.",
+	Next:      "the other servers join one after the other",
+	NextAlone: "the control plane is ready when the server is healthy",
 	Options: []Option{
 		{text: "if the first Machine exists, read its bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)"},
 		{deletion: "delete a Machine that never comes up; another first server is created, and may get the same host"},

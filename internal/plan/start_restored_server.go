@@ -13,7 +13,8 @@ var startRestoredServer = Rule{
 	Patience:       stepPatience,
 	SubjectRunbook: model.RunbookRestoreStuck,
 	Why:            "Two servers that start with the restored data would become two separate clusters with the same name.",
-	Next:           "the Nodes of the previous servers are deleted; with more than one replica, further servers then join one after the other",
+	Next:           "the Nodes of the previous servers are deleted; then the other servers join one after the other",
+	NextAlone:      "the Nodes of the previous servers are deleted",
 	Options: []Option{
 		{text: "check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)"},
 		{deletion: "delete a Machine that never starts; Drover creates another one"},

@@ -17,6 +17,7 @@ var waitForRestartedServer = Rule{
 	SubjectRunbook: model.RunbookInPlaceFails,
 	Why:            "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
 	Next:           "the change ends, and the next server restarts",
+	NextAlone:      "the change ends",
 	Options: []Option{
 		{text: "if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (" + model.Manual + "operate/in-place-fails.md)"},
 		{text: "repair the server (" + model.Manual + "operate/in-place-fails.md)", deletion: ", or delete its Machine if the other servers have quorum"},

@@ -78,7 +78,7 @@ func (e Explanation) adviseByRule(s model.Observation, d model.Decision, waits [
 	if len(d.Waits) > 0 && d.Action == nil {
 		rule = d.Waits[0].Rule
 	}
-	return advice{next: cmp.Or(Next(rule, max(s.ControlPlane.Replicas, len(s.Machines))), "the manager reports its next step"), options: e.optionsOf(rule, s, waits)}
+	return advice{next: cmp.Or(plan.Of(rule).NextFor(max(s.ControlPlane.Replicas, len(s.Machines))), "the manager reports its next step"), options: e.optionsOf(rule, s, waits)}
 }
 
 // options returns what an operator can do now. A drift and a drain can't wait for the verdict.

@@ -24,6 +24,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/plugin/readonly"
 )
 
 // Filter chooses clusters. An empty field chooses all clusters.
@@ -221,7 +222,7 @@ func (s *Source) explain(verb string, k kind, err error) error {
 	case apierrors.IsUnauthorized(err):
 		advice = "\nlog in again, or check the credentials in the kubeconfig"
 	case apierrors.IsNotFound(err):
-		advice = fmt.Sprintf("\n%s does not serve %s: check that the context is the management cluster, and that Drover is installed", s.host, r.GroupVersion())
+		advice = "\n" + readonly.NotServed(s.host, r.GroupVersion())
 	case !errors.As(err, &status) && !errors.Is(err, context.Canceled):
 		advice = fmt.Sprintf("\ncheck that the API server %s is reachable", s.host)
 	}

@@ -64,7 +64,7 @@ func readDetails(ctx context.Context, r client.Reader, c fleet.Cluster) details 
 		Held: ptr.Deref(cp.Status.Rollout, controlplanev1.RolloutStatus{}).Held,
 	}
 	for i, w := range d.Waits {
-		d.Waits[i].Next = explain.Next(w.Rule, int(max(c.Replicas.Desired, c.Replicas.Current)))
+		d.Waits[i].Next = plan.Of(w.Rule).NextFor(int(max(c.Replicas.Desired, c.Replicas.Current)))
 	}
 	var reads sync.WaitGroup
 	reads.Go(func() { d.Snapshots = readSnapshots(ctx, r, cp.Namespace, cluster) })
