@@ -25,6 +25,7 @@ var documented = []key{
 	{name: "rke2.controlplane.cluster.x-k8s.io/follow-servers", isLabel: false, isRecord: false, on: []Kind{"MachineDeployment", "MachinePool"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/followed-version", isLabel: false, isRecord: true, on: []Kind{"MachineDeployment", "MachinePool"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/former-tokens", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/from-backup", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/hold-rollout", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/ignored-charts", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/ignored-health-checks", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
@@ -34,6 +35,7 @@ var documented = []key{
 	{name: "rke2.controlplane.cluster.x-k8s.io/load-balancer-excluded-at", isLabel: false, isRecord: true, on: []Kind{"Node"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/made-by", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/managed", isLabel: false, isRecord: true, on: []Kind{"Secret CLUSTER-kubeconfig of an adopted cluster"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/member-removal-requested-at", isLabel: false, isRecord: true, on: []Kind{"Node"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/node-addresses", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/pass-stop", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
@@ -64,6 +66,7 @@ var documented = []key{
 	{name: "rke2.controlplane.cluster.x-k8s.io/snapshot-prefix", isLabel: false, isRecord: true, on: []Kind{"control plane", "Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/template-record", isLabel: false, isRecord: true, on: []Kind{"infrastructure machine of a server in a topology"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/token-format", isLabel: false, isRecord: true, on: []Kind{"Secret CLUSTER-token-agent"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/unmanaged-servers", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/wave-record", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/worker-certificates-expiry", isLabel: false, isRecord: true, on: []Kind{"Machine of a worker"}},
 }
