@@ -24,14 +24,14 @@ func TestRestoredMachineWithoutItsInfrastructure(t *testing.T) {
 	g.Expect(w.Management.Delete(t.Context(), w.Scope().Infrastructure[m.Name].Object)).To(Succeed())
 	m.Spec.ProviderID = "test://m0"
 	g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
-	g.Expect(look(t, w, observer(w, &network{})).Machines[0].HostGone().IsYes()).To(Equal(model.Yes))
+	g.Expect(look(t, w, observer(w, &network{})).Machines[0].HostGone()).To(Equal(model.Yes))
 
 	m.OwnerReferences = nil
 	g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
 	m.Status = clusterv1.MachineStatus{}
 	g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
 	observed := look(t, w, observer(w, &network{}))
-	g.Expect(observed.Machines[0].HostGone().IsYes()).To(Equal(model.Unread))
+	g.Expect(observed.Machines[0].HostGone()).To(Equal(model.Unread))
 	g.Expect(observed.Backup.Unadopted).To(ConsistOf(m.Name))
 	g.Expect(observed.Backup.TokenWorks.Known).To(BeFalse(), "no supervisor has answered")
 }

@@ -39,8 +39,9 @@ func TestOnlyTheManagerKnowsHowLongAMemberIsUnreachable(t *testing.T) {
 	in.Observation.Etcd.Members.Value[0].Answers = model.Unknown[bool]("no route to host", now)
 	m.Deleting, m.Phase = true, model.PhaseWaitingForPreDrain
 	m.Node.Value.Excluded, m.UnhealthyFor = true, model.FailureAfter
+	in.Observation.Etcd.Members.Value[0].SilentFor = model.FailureAfter
 	manager := plan.Decide(in.Observation).Waits[0]
-	m.UnhealthyFor = 0
+	m.UnhealthyFor, in.Observation.Etcd.Members.Value[0].SilentFor = 0, 0
 	if own := explained(in).Waits[0]; own.Cause != model.CauseUnreachable || own.Message == manager.Message {
 		t.Fatalf("without a report: %+v", own)
 	}

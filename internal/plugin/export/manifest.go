@@ -28,7 +28,7 @@ var lastingSettings = []string{
 	controlplanev1.AcceptedTemplatesAnnotation, controlplanev1.HoldRolloutAnnotation, controlplanev1.IgnoredChartsAnnotation,
 	controlplanev1.InPlaceAnnotation, controlplanev1.LoadBalancerExclusionAnnotation, controlplanev1.RemediateSingleServerAnnotation,
 	controlplanev1.RolloutOrderAnnotation, controlplanev1.PassWaveAnnotation, controlplanev1.PassStopAnnotation, controlplanev1.IgnoredHealthChecksAnnotation,
-	controlplanev1.FollowServersAnnotation,
+	controlplanev1.FollowServersAnnotation, controlplanev1.UnmanagedServersAnnotation,
 }
 
 // lastingRecords are the annotations with one of these prefixes that Drover sets, and that stay.

@@ -57,8 +57,12 @@ func (r *Replay) Next(s model.Observation, d model.Decision, mayDone, mayNot boo
 // NextAsRecorded is Next for the decision of another release, which today's planner
 // need not repeat.
 func (r *Replay) NextAsRecorded(s model.Observation, d model.Decision, mayDone, mayNot bool) error {
-	if r.seen == nil && s.ControlPlane.Datastore == model.Inaccessible {
+	// The model begins where Drover sees the members, and knows that they are those of its Machines.
+	if r.seen == nil && (s.ControlPlane.Datastore == model.Inaccessible || s.Backup != nil) {
 		return nil
+	}
+	if s.Backup != nil || len(s.ControlPlane.ForeignMachines)+len(s.ControlPlane.UnmanagedServers) > 0 {
+		return fmt.Errorf("servers that Drover does not manage: %w", environment.ErrNotModelled)
 	}
 	next, err := environment.ObservedStateOf(&s, r.seen)
 	if err != nil {

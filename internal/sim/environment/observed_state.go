@@ -28,9 +28,6 @@ func ObservedStateOf(s *model.Observation, before *ObservedState) (*ObservedStat
 	if s.ControlPlane.Datastore == model.Inaccessible {
 		return nil, fmt.Errorf("etcd that can't be reached: %w", ErrNotModelled)
 	}
-	if s.Backup != nil || len(s.ControlPlane.ForeignMachines)+len(s.ControlPlane.UnmanagedServers) > 0 {
-		return nil, fmt.Errorf("servers that Drover does not manage: %w", ErrNotModelled)
-	}
 	out := &ObservedState{of: everySource, View: View{
 		Replicas: uint8(s.ControlPlane.Replicas), Surge: uint8(s.ControlPlane.MaxSurge),
 		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.IsDeleted(),
