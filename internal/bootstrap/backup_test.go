@@ -6,8 +6,13 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/render"
 )
 
 func TestDataOfABackupGetTheirOwnerBack(t *testing.T) {
@@ -29,4 +34,18 @@ func TestDataOfABackupGetTheirOwnerBack(t *testing.T) {
 		g.Expect(after.OwnerReferences).To(Equal(before.OwnerReferences))
 		g.Expect(after.Data).To(Equal(before.Data))
 	})
+}
+
+// With OwnerReferencesPermissionEnforcement, the Secret of a backup stays without an owner.
+func TestDataOfAPoolAreRenewedWithoutAnOwner(t *testing.T) {
+	g := NewWithT(t)
+	meta := metav1.ObjectMeta{Namespace: "shop", Name: "pool"}
+	lost := bootstrapdata.Secret(client.ObjectKey{Namespace: "shop", Name: "pool"}, "demo", &render.Output{Format: "cloud-config", Data: []byte("old")})
+	c := fake.NewClientBuilder().WithObjects(lost).Build()
+	r, pool := &Reconciler{Client: c, APIReader: c}, &target{}
+	pool.Config, pool.Cluster = &bootstrapv1.RKE2Config{ObjectMeta: meta}, &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
+
+	g.Expect(r.saveData(t.Context(), pool, &render.Output{Format: "cloud-config", Data: []byte("new")}, nil)).To(BeFalse())
+	g.Expect(r.currentData(t.Context(), pool)).To(And(
+		HaveField("Data", HaveKeyWithValue("value", []byte("new"))), HaveField("OwnerReferences", BeEmpty())))
 }

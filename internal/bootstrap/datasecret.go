@@ -107,7 +107,9 @@ func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output
 			"Secret %s already exists and does not belong to this RKE2Config; create the RKE2Config with another name", key).LookAgain()
 	}
 	found.Labels = secret.Labels
-	found.OwnerReferences = secret.OwnerReferences
+	if t.owns(found) { // ownData gives a lost owner back, if that is permitted
+		found.OwnerReferences = secret.OwnerReferences
+	}
 	found.Data = secret.Data
 	annotate(found, annotations)
 	if err := secretwrite.Update(ctx, r.Client, found); err != nil {

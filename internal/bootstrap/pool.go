@@ -96,7 +96,8 @@ func (r *Reconciler) currentData(ctx context.Context, t *target) (*corev1.Secret
 	if err != nil {
 		return nil, fmt.Errorf("failed to get Secret %s: %w", key, err)
 	}
-	if ref := bootstrapdata.OwnerOf(found, bootstrapv1.GroupVersion.Group, configKind); ref == nil || ref.Name != t.Config.Name {
+	isOrphan := key.Name == t.Config.Name && t.hasLostOwner(found)
+	if !t.owns(found) && !isOrphan {
 		return nil, nil
 	}
 	return found, nil

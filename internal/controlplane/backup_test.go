@@ -7,6 +7,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -52,6 +53,13 @@ func TestObjectsOfABackupAreAdoptedAndCompared(t *testing.T) {
 	w.g.Expect(w.secret(m.Name + secrets.NewStateSuffix)).To(isOwnedBy("Machine"))
 	w.g.Expect(w.secret("last-rotation")).To(isOwnedBy("Cluster"))
 	w.g.Expect(w.secret("rke2-token-0123456789ab").OwnerReferences).To(BeEmpty(), "a kept token outlives the Cluster")
+
+	replaced := w.get()
+	w.g.Expect(replaced.Status.FromBackup).To(BeTrue())
+	noAnnotation := `{"metadata":{"annotations":{"` + controlplanev1.FromBackupAnnotation + `":null}}}`
+	w.g.Expect(api.Patch(w.ctx, replaced, client.RawPatch(types.MergePatchType, []byte(noAnnotation)))).To(Succeed())
+	w.g.Eventually(func() map[string]string { return w.get().Annotations }).WithTimeout(patience).Should(
+		HaveKeyWithValue(controlplanev1.FromBackupAnnotation, ""), "a Git tool that removes the annotation accepts nothing")
 
 	tokenWorks.Store(true)
 	w.poke("the token is corrected")

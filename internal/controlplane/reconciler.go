@@ -156,15 +156,25 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return r.reconcile(ctx, s)
 }
 
-// noteBackup annotates a control plane that comes from a backup, before the upkeep and the status remove the signs.
+// noteBackup annotates a control plane that comes from a backup, before the upkeep and the status remove the signs,
+// and removes a consent that the status has followed.
 // The patch fails if the control plane has been deleted meanwhile, so that no Machine is adopted that was orphaned on purpose.
 func (r *Reconciler) noteBackup(ctx context.Context, s *scope.Scope) error {
 	cp := s.ControlPlane
-	if metav1.HasAnnotation(cp.ObjectMeta, controlplanev1.FromBackupAnnotation) || !s.IsFromBackup() {
+	value, isAnnotated := cp.Annotations[controlplanev1.FromBackupAnnotation]
+	isAccepted := value == controlplanev1.BackupAccepted
+	if !isAnnotated && !s.IsFromBackup() {
 		return nil
 	}
 	before := cp.DeepCopy()
-	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.FromBackupAnnotation, "")
+	switch {
+	case s.IsFromBackup() && (!isAnnotated || isAccepted): // a consent may be part of the backup
+		metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.FromBackupAnnotation, "")
+	case isAccepted && !cp.Status.FromBackup:
+		delete(cp.Annotations, controlplanev1.FromBackupAnnotation)
+	default:
+		return nil
+	}
 	if err := r.Client.Patch(ctx, cp, optimistic.From(before)); err != nil {
 		return fmt.Errorf("failed to note that the control plane comes from a backup: %w", err)
 	}
@@ -251,6 +261,7 @@ func (r *Reconciler) recordWave(ctx context.Context, run run, rep *report.Report
 		outcome.Problem = model.Stable(v.Message)
 	}
 	var err error
+	rep.Status.FromBackup = run.scope.IsFromBackup()
 	rep.Status.RolloutsUnlimited = r.Slots == nil || r.Slots.Limit == 0
 	rep.Status.Fleet = r.Slots.Fleet(run.scope.ControlPlane)
 	measured.gauges.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(shown *state) { shown.fleet = rep.Status.Fleet })

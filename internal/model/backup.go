@@ -9,6 +9,10 @@ type Backup struct {
 	Unadopted []string `json:"unadopted,omitzero"`
 	// NodesUnread is why the Nodes could not be read, empty if they were.
 	NodesUnread string `json:"nodesUnread,omitzero"`
+	// NewestNode is the server's Node with the latest version, with or without a Machine, and NewestVersion is what its
+	// kubelet reports. Both are empty if no version is known.
+	NewestNode    string `json:"newestNode,omitzero"`
+	NewestVersion string `json:"newestVersion,omitzero"`
 	// TokenWorks reports whether the servers accept the token of the cluster's Secret.
 	TokenWorks Fact[bool] `json:"tokenWorks"`
 }

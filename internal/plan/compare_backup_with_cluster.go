@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/drover-project/drover/internal/model"
@@ -12,7 +13,7 @@ import (
 const CompareBackupWithCluster = "compare_backup_with_cluster"
 
 // acceptBackup ends the comparison without a result.
-const acceptBackup = "remove the annotation rke2.controlplane.cluster.x-k8s.io/from-backup from the control plane"
+const acceptBackup = "set the annotation rke2.controlplane.cluster.x-k8s.io/from-backup of the control plane to accepted"
 
 // compareBackupWithCluster decides until the restored objects are known to describe the cluster. The rule comes before
 // the operations, because a restore or a rotation may have ended after the backup.
@@ -108,15 +109,27 @@ func (v *view) operationOfBackup() []difference {
 	}}}
 }
 
-// versionOfBackup returns the first server that runs a version which neither its Machine nor the spec has.
+// versionOfBackup returns a difference if the spec would undo an upgrade, skip a minor version, or repeat an upgrade that
+// a restore has undone. The advice is always the latest version that runs, so that following it ends the difference.
 func (v *view) versionOfBackup() []difference {
-	for _, m := range v.machines {
-		if m.Runs != "" && !version.SameKubernetes(m.Runs, v.ControlPlane.Version) {
-			text := fmt.Sprintf("Machine %s runs version %s, and spec.version is %s", m.Name, m.Runs, v.ControlPlane.Version)
-			return []difference{{text, v.controlPlaneBlocker("set spec.version to " + m.Runs)}}
-		}
+	b, asked := v.Backup, v.ControlPlane.Version
+	runs, runsIsKnown := version.OfKubernetes(b.NewestVersion)
+	desired, desiredIsKnown := version.OfKubernetes(asked)
+	if !runsIsKnown || !desiredIsKnown || version.SameKubernetes(b.NewestVersion, asked) {
+		return nil
 	}
-	return nil
+	if runs.Compare(desired) < 0 && !version.SkipsMinor(runs, desired) && !slices.ContainsFunc(v.machines, hasGoneBack) {
+		return nil // an upgrade was under way, or is due
+	}
+	text := fmt.Sprintf("Node %s runs version %s, and spec.version is %s", b.NewestNode, b.NewestVersion, asked)
+	return []difference{{text, v.controlPlaneBlocker("set spec.version to " + b.NewestVersion)}}
+}
+
+// hasGoneBack reports whether a server runs an earlier version than its Machine has.
+func hasGoneBack(m *model.Machine) bool {
+	runs, known := version.OfKubernetes(m.Runs)
+	recorded, _ := version.OfKubernetes(m.Version)
+	return known && runs.Compare(recorded) < 0
 }
 
 // machineOfBackup returns how the server of a Machine has changed. The deletion of a Machine is advised only if the

@@ -8,6 +8,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+const deleteEmptyMachine = "delete the Machine if it has no server with data that you need"
+
 // unknownServer is a server of the cluster that has no Machine of the control plane.
 type unknownServer struct {
 	kind, name string
@@ -100,7 +102,7 @@ func unknownServersWait(servers []unknownServer, what string) model.Wait {
 func (s unknownServer) blocker() model.Blocker {
 	way := "restore its Machine from a newer backup"
 	if s.kind == "Machine" {
-		way = "make the control plane its controller (metadata.ownerReferences)"
+		way = "make the control plane its controller (metadata.ownerReferences), " + deleteEmptyMachine
 	}
 	return model.Blocker{Kind: s.kind, Name: s.name, Unblock: fmt.Sprintf(
 		"%s, or add %s to the annotation rke2.controlplane.cluster.x-k8s.io/unmanaged-servers of the control plane", way, s.name)}
@@ -113,8 +115,11 @@ func (v *view) otherServerRuns(what string) (model.Wait, bool) {
 		return model.Wait{}, false
 	}
 	w := unknownServersWait(servers, what)
-	for i := range w.Blockers {
+	for i, s := range servers {
 		w.Blockers[i].Unblock = "stop the server only if you do not need its data; otherwise give the server a Machine of the control plane"
+		if s.kind == "Machine" {
+			w.Blockers[i].Unblock = "make the control plane its controller (metadata.ownerReferences), or " + deleteEmptyMachine
+		}
 	}
 	return w, true
 }

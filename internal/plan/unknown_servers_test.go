@@ -97,7 +97,14 @@ func fromBackup(s *model.Observation) { s.Backup = &model.Backup{TokenWorks: mod
 func TestBackupIsComparedFirst(t *testing.T) {
 	const waits = plan.CompareBackupWithCluster
 	backup := func(f func(*model.Backup)) change { return func(s *model.Observation) { f(s.Backup) } }
-	upgraded := machine(2, func(m *model.Machine) { m.Runs = "v1.36.9+rke2r1" })
+	newest := func(runs string) change {
+		return backup(func(b *model.Backup) { b.NewestNode, b.NewestVersion = "node-cp-2", runs })
+	}
+	runs := func(i int, version string) change { return machine(i, func(m *model.Machine) { m.Runs = version }) }
+	upgraded := func(s *model.Observation) {
+		runs(2, "v1.36.9+rke2r1")(s)
+		newest("v1.36.9+rke2r1")(s)
+	}
 	followsServers := func(s *model.Observation) { s.ControlPlane.Version = "v1.36.9+rke2r1" }
 	replaced := func(s *model.Observation) {
 		removed(1)(s)
@@ -116,6 +123,11 @@ func TestBackupIsComparedFirst(t *testing.T) {
 		{name: "another token", given: healthy(3, fromBackup, backup(func(b *model.Backup) { b.TokenWorks.Value = false })), rule: waits, blames: healthy(1).Cluster.Name + "-token"},
 		{name: "another version", given: healthy(3, fromBackup, upgraded), rule: waits, blames: "cp"},
 		{name: "the spec has that version now", given: healthy(3, fromBackup, upgraded, followsServers), action: confirm},
+		{name: "two later versions", given: healthy(3, fromBackup, upgraded, runs(1, "v1.36.5+rke2r1"), followsServers), action: confirm},
+		{name: "only the spec is old, or the server has no Machine", given: healthy(3, fromBackup, newest("v1.36.9+rke2r1")), rule: waits, blames: "cp"},
+		{name: "an upgrade is due", given: healthy(3, fromBackup, newest("v1.35.3+rke2r1")), action: confirm},
+		{name: "the spec skips a minor version", given: healthy(3, fromBackup, newest("v1.34.3+rke2r1")), rule: waits, blames: "cp"},
+		{name: "a restore has undone an upgrade", given: healthy(1, fromBackup, runs(1, "v1.35.3+rke2r1"), newest("v1.35.3+rke2r1")), rule: waits, blames: "cp"},
 		{name: "a newer server", given: healthy(4, replicas(3), fromBackup, withoutMachine), rule: waits, blames: "node-cp-4"},
 		{name: "a newer server that is off", given: healthy(4, replicas(3), fromBackup, dead(4), withoutMachine), rule: waits, blames: "node-cp-4"},
 		{name: "a removed server", given: healthy(3, fromBackup, replaced), rule: waits, blames: "cp-1"},

@@ -79,6 +79,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	PDBOverrides *controlplanev1.PDBOverridesStatus `json:"pdbOverrides,omitempty"`
 
+	// fromBackup is true while the objects come from a backup of the management cluster, and Drover has yet to confirm
+	// that they describe the cluster.
+	// +optional
+	FromBackup bool `json:"fromBackup,omitempty"`
+
 	// rolloutsUnlimited is true while the manager has no limit of concurrent rollouts. The annotation rollout-place then only
 	// marks a rollout whose health is not confirmed yet.
 	// +optional

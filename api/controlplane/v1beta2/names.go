@@ -89,7 +89,7 @@ const (
 	UnmanagedServersAnnotation = "rke2.controlplane.cluster.x-k8s.io/unmanaged-servers"
 
 	// FromBackupAnnotation means that the objects of the cluster come from a backup of the management cluster. Drover changes
-	// nothing until it has compared them with the cluster, and then removes the annotation. Remove it yourself to accept the
+	// nothing until it has compared them with the cluster, and then removes the annotation. Set the value "accepted" to accept the
 	// objects as they are. See docs/operate/management-backup.md.
 	//
 	// Set by Drover on: control plane.
@@ -308,3 +308,6 @@ const (
 // S3ConfigSecretName is a Secret in the namespace kube-system of a workload cluster. The servers read the bucket and
 // the credentials for snapshots from the Secret, so that the bootstrap data do not contain the credentials.
 const S3ConfigSecretName = "rke2-etcd-snapshot-s3-config"
+
+// BackupAccepted is the value of FromBackupAnnotation that ends the comparison.
+const BackupAccepted = "accepted"

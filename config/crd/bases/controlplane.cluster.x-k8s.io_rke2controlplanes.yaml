@@ -2156,6 +2156,11 @@ spec:
                 maxLength: 73
                 minLength: 1
                 type: string
+              fromBackup:
+                description: |-
+                  fromBackup is true while the objects come from a backup of the management cluster, and Drover has yet to confirm
+                  that they describe the cluster.
+                type: boolean
               initialized:
                 description: |-
                   initialized is true once the API server of the first server has responded. The corresponding field of v1beta2 is
@@ -4952,6 +4957,11 @@ spec:
                 maxLength: 73
                 minLength: 1
                 type: string
+              fromBackup:
+                description: |-
+                  fromBackup is true while the objects come from a backup of the management cluster, and Drover has yet to confirm
+                  that they describe the cluster.
+                type: boolean
               initialization:
                 description: initialization reports to Cluster API whether the control
                   plane can serve requests.

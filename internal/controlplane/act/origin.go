@@ -36,6 +36,6 @@ func (a *Actor) recordOrigin(ctx context.Context, s *scope.Scope, purpose model.
 // confirmBackup ends the comparison of restored objects with the cluster.
 func (a *Actor) confirmBackup(ctx context.Context, s *scope.Scope) error {
 	updated := s.ControlPlane.DeepCopy()
-	delete(updated.Annotations, controlplanev1.FromBackupAnnotation)
+	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, controlplanev1.FromBackupAnnotation, controlplanev1.BackupAccepted)
 	return a.patchControlPlane(ctx, s, updated)
 }

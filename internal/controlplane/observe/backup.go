@@ -5,8 +5,11 @@ import (
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload/supervisor"
 )
 
@@ -15,7 +18,21 @@ func (o *Observer) backup(ctx context.Context, s *scope.Scope, w workloadView) *
 	if !s.IsFromBackup() {
 		return nil
 	}
-	return &model.Backup{Unadopted: s.Unadopted(), NodesUnread: w.problem, TokenWorks: o.tokenWorks(ctx, s, w)}
+	out := &model.Backup{Unadopted: s.Unadopted(), NodesUnread: w.problem, TokenWorks: o.tokenWorks(ctx, s, w)}
+	out.NewestNode, out.NewestVersion = newestServer(w.nodes)
+	return out
+}
+
+// newestServer returns the Node with the latest kubelet, and that version.
+func newestServer(nodes map[string]*corev1.Node) (node, runs string) {
+	var newest version.Version
+	for _, name := range slices.Sorted(maps.Keys(nodes)) {
+		text := nodes[name].Status.NodeInfo.KubeletVersion
+		if v, known := version.OfKubernetes(text); known && v.Compare(newest) > 0 {
+			node, runs, newest = name, text, v
+		}
+	}
+	return node, runs
 }
 
 // tokenWorks asks one server after the other, until one accepts or refuses the token.

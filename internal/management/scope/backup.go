@@ -20,7 +20,7 @@ import (
 // Machine controller leaves such Machines to the control plane. A deletion with --cascade=orphan also removes the
 // owner, on purpose.
 func hasLostOwner(cp *controlplanev1.RKE2ControlPlane) collections.Func {
-	mayBeRestored := cp.Status.ObservedGeneration == 0 || metav1.HasAnnotation(cp.ObjectMeta, controlplanev1.FromBackupAnnotation)
+	mayBeRestored := cp.Status.ObservedGeneration == 0 || isNotedAsBackup(cp)
 	mayOrphan := deleted(cp) && !mayBeRestored
 	return func(m *clusterv1.Machine) bool {
 		if metav1.GetControllerOfNoCopy(m) != nil || mayOrphan {
@@ -48,11 +48,26 @@ func (s *Scope) LacksOwner(m *clusterv1.Machine) bool {
 	return metav1.GetControllerOfNoCopy(m) == nil && !collections.OwnedMachines(s.ControlPlane, ControlPlaneKind)(m)
 }
 
-// IsFromBackup reports whether the objects come from a backup of the management cluster, and may be older than the
-// cluster. The annotation outlasts the signs, which end with the adoption and with the first status.
+// IsFromBackup reports whether the objects come from a backup of the management cluster, and may be older than the cluster.
 func (s *Scope) IsFromBackup() bool {
+	return isNotedAsBackup(s.ControlPlane) || s.hasSignOfBackup()
+}
+
+// isNotedAsBackup reports whether Drover has noted a backup that nobody has accepted. The note outlasts the signs. It is
+// in the status too, because kubectl replace and some Git tools remove annotations.
+func isNotedAsBackup(cp *controlplanev1.RKE2ControlPlane) bool {
+	value, isAnnotated := cp.Annotations[controlplanev1.FromBackupAnnotation]
+	return (isAnnotated || cp.Status.FromBackup) && value != controlplanev1.BackupAccepted
+}
+
+// hasSignOfBackup looks for what a restore leaves behind. The signs end with the adoption and with the first status.
+func (s *Scope) hasSignOfBackup() bool {
 	cp := s.ControlPlane
-	hasLostStatus := cp.Status.ObservedGeneration == 0 && len(s.Machines) == 0
+	if len(s.Machines) > 0 || cp.Status.ObservedGeneration != 0 {
+		return len(s.Unadopted()) > 0
+	}
 	wasInOperation := s.Operation != nil && s.Operation.Phase() == record.Started && s.Operation.Stored.LacksOwner()
-	return metav1.HasAnnotation(cp.ObjectMeta, controlplanev1.FromBackupAnnotation) || len(s.Unadopted()) > 0 || (hasLostStatus && wasInOperation)
+	// With an external datastore, no later rule waits for servers that have lost their Machines and do not respond.
+	mayHaveServers := cp.Spec.ServerConfig.ExternalDatastoreSecret != nil && s.InitializedOnRecord()
+	return wasInOperation || mayHaveServers
 }

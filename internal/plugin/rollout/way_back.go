@@ -56,7 +56,7 @@ func writeWaysBack(console *operate.Console, clusters []*cluster) {
 	}
 }
 
-const wayBackHeading = "To go back to the version that the servers run:"
+const wayBackHeading = "To go back, also on servers that are already upgraded:"
 
 // withStaleConsent returns the groups that have a consent only for the version that the cluster gives up, and get no new one.
 func (c *cluster) withStaleConsent(target version.Version) []*workers.Group {

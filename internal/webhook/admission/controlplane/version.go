@@ -30,6 +30,11 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 		return
 	}
 	path := specPath.Child("version")
+	if stored.Status.FromBackup {
+		// The stored versions may be those of servers that are gone.
+		l.Warn(path, "the objects come from a backup: Drover compares this version with the servers before it changes anything")
+		return
+	}
 	asked, errAsked := version.Parse(stored.Spec.Version)
 	lowest, errLowest := version.Parse(stored.Status.Version)
 	serversAreAhead := errAsked == nil && errLowest == nil && asked.Compare(lowest) < 0

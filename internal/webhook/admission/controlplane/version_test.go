@@ -21,6 +21,7 @@ func TestChangeOfVersion(t *testing.T) {
 		return func(cp *controlPlane) { cp.Spec.ServerConfig.IngressController = names }
 	}
 	require := func(cp *controlPlane) { cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceRequire }
+	restored := func(cp *controlPlane) { cp.Status.FromBackup = true }
 	const nginx = "spec.serverConfig.ingressController: if the cluster runs ingress-nginx"
 	const cgroup = "spec.version: if a host has cgroup v1"
 	type changes = []func(*controlPlane)
@@ -63,6 +64,7 @@ func TestChangeOfVersion(t *testing.T) {
 		"raised to what runs, across etcd 3.5.26": {from: "v1.33.6+rke2r1", stored: changes{running("v1.34.2+rke2r1")}, to: "v1.34.2+rke2r1"},
 		"raised too little":                       {from: "v1.33.7+rke2r3", stored: changes{running("v1.35.3+rke2r1")}, to: "v1.34.3+rke2r1", want: want{Warnings: []string{"spec.version: the servers run v1.35.3+rke2r1"}}},
 		"raised too far":                          {from: "v1.33.7+rke2r3", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.36.0+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.36.0+rke2r1": a direct upgrade from v1.34.3+rke2r1`}}},
+		"raised after a stale backup":             {from: "v1.33.1+rke2r1", stored: changes{running("v1.33.1+rke2r1"), restored}, to: "v1.36.3+rke2r1", want: want{Warnings: []string{"spec.version: the objects come from a backup"}}},
 		"nothing runs yet":                        {from: "v1.99.0+rke2r1", stored: changes{notYet}, to: "v1.35.3+rke2r1"},
 		"status lost by a move":                   {from: "v1.35.3+rke2r1", stored: changes{moved}, to: "v1.34.3+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.34.3+rke2r1": a downgrade from v1.35.3+rke2r1`}}},
 		"stored without a version":                {from: "", to: "v1.35.3+rke2r1"},

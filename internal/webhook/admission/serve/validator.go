@@ -14,6 +14,9 @@ import (
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
+// veleroRestoreLabel is on each object that Velero restores. Such an object has lost its owners.
+const veleroRestoreLabel = "velero.io/restore-name"
+
 // validator returns the findings of the rules.
 type validator[T client.Object] struct {
 	kind schema.GroupKind
@@ -32,6 +35,9 @@ func (v *validator[T]) ValidateCreate(ctx context.Context, object T) (admission.
 	found := v.find(none, object)
 	if hasOwner(object) {
 		found = found.Soften("accepted because the object has an owner")
+	}
+	if object.GetLabels()[veleroRestoreLabel] != "" {
+		found = found.Soften("accepted because the object comes from a backup")
 	}
 	return v.answer(ctx, object, found)
 }

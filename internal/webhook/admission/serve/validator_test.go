@@ -55,6 +55,7 @@ func TestAnswers(t *testing.T) {
 		"change tried out by it":                    {meta: tried, update: true, dryRun: true, refused: true},
 		"with its annotation, but for good":         {meta: tried, refused: true, warnings: 1},
 		"created with an owner":                     {meta: owned("Machine"), warnings: 2},
+		"restored by Velero":                        {meta: metav1.ObjectMeta{Name: "cp", Labels: map[string]string{"velero.io/restore-name": "monday"}}, warnings: 2},
 		"changed with an owner":                     {meta: owned("Machine"), update: true, refused: true, warnings: 1},
 		"created with the shim of a topology alone": {meta: owned("Secret"), refused: true, warnings: 1},
 	} {

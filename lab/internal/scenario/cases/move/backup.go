@@ -43,11 +43,15 @@ func (b backup) restore(ctx context.Context, c *harness.Cluster) {
 			unstructured.RemoveNestedField(o.Object, "metadata", field)
 		}
 		delete(o.Object, "status")
-		labels := map[string]string{"velero.io/backup-name": "nightly", "velero.io/restore-name": "nightly-1"}
-		maps.Copy(labels, o.GetLabels())
-		o.SetLabels(labels)
+		labelAsRestored(o)
 		harness.Create(ctx, target, o)
 	}
+}
+
+func labelAsRestored(o *unstructured.Unstructured) {
+	labels := map[string]string{"velero.io/backup-name": "nightly", "velero.io/restore-name": "nightly-1"}
+	maps.Copy(labels, o.GetLabels())
+	o.SetLabels(labels)
 }
 
 // inRestoreOrder puts Secrets and ConfigMaps first, Clusters last, and the other resources in alphabetical order.

@@ -63,6 +63,9 @@ func playRestored(ctx context.Context, r *harness.Run) {
 	awaitSettled(ctx, c)
 	staysQuiet(ctx, c)
 	after := c.Picture(ctx)
+	for _, o := range before.Objects {
+		labelAsRestored(o)
+	}
 	judgeArrival(c, before, after)
 	c.JudgeWorld(before, after)
 
