@@ -62,7 +62,7 @@ func explainCommand() *cobra.Command {
 		Short: "Explain the state of a control plane on one screen",
 		Long:  explainHelp(),
 		Example: "  kubectl drover explain prod -n shop\n  kubectl drover explain prod --watch\n  kubectl drover explain prod -o json | jq -r .state\n" +
-			"  # Wait until the control plane is settled or blocked.\n" +
+			"  # Wait until the control plane is settled or needs you. A warning also ends the loop.\n" +
 			"  until kubectl drover explain prod -n shop >/dev/null; [ $? -ne 3 ]; do sleep 10; done",
 	}, func(ctx context.Context, s *inspect.Session, out io.Writer) error {
 		if e.watch {

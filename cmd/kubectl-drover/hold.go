@@ -74,7 +74,7 @@ With --reason, only the holds with exactly that reason end. For several clusters
 of one cluster, the command lists the reasons and asks. Without a terminal, it does not ask.`, exitCodes(map[int]string{
 		0:           "No cluster is held or paused. With --reason, no cluster is held for that reason.",
 		exitFailure: "The command has failed for a cluster, or the answer was not yes.",
-		exitBlocked: "Another tool has set the hold, or a cluster is paused.",
+		exitBlocked: "Another tool has set the hold, a hold is newer than the question, or a cluster is paused.",
 	}))
 }
 

@@ -87,7 +87,7 @@ func (f Facts) topic() Topic {
 	switch {
 	case f.IsPaused:
 		return Paused
-	case f.Unreported != "" && f.Unreported != Stale:
+	case f.Unreported != "" && (f.Unreported != Stale || f.IsLate):
 		return f.Unreported
 	case f.Activity == Deleting, f.Activity == Restoring: // both stop all servers
 		return f.Activity

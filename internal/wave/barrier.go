@@ -25,6 +25,8 @@ type Member struct {
 	Ready bool
 	// IsLater is the opposite of the last Result.IsFirst.
 	IsLater bool
+	// IsLast is the last Result.IsLast.
+	IsLast bool
 	// Shard is the watch filter of the manager that observes the Member, empty for this manager. IsSilent is true if that
 	// manager has not answered for model.FailureAfter.
 	Shard    string
@@ -37,9 +39,12 @@ type Member struct {
 
 func (m *Member) field(name string) Field { return m.Record.Fields[name] }
 
+// provesToOthers reports whether a later wave relies on what the Member has soaked.
+func (m *Member) provesToOthers() bool { return !m.IsLast && !m.Passed }
+
 // See updates the Record and the Watch after an observation of a spec.
 func (m *Member) See(spec Settings, s Sample, soak time.Duration) {
-	m.Record.seeWatch(&m.Watch, s.At, soak)
+	m.Record.seeWatch(&m.Watch, s.At, soak, m.provesToOthers())
 	m.seeSpec(spec, s.At, func(name string) bool {
 		_, isPending := s.Running[name]
 		return isPending && s.Waits
@@ -50,7 +55,7 @@ func (m *Member) See(spec Settings, s Sample, soak time.Duration) {
 		s.Detail = s.WorkersLag
 	}
 	m.Watch.see(s, m.Record.Revision, soak)
-	m.Record.seeWatch(&m.Watch, s.At, soak)
+	m.Record.seeWatch(&m.Watch, s.At, soak, m.provesToOthers())
 	m.Paused = false
 }
 
@@ -72,6 +77,8 @@ type Result struct {
 	Wait Wait
 	// IsFirst is true if there is no earlier wave, and the Member remembers none.
 	IsFirst bool
+	// IsLast is true if there is no later wave.
+	IsLast bool
 	// Watched is true while a later wave needs observations of the Member.
 	Watched bool
 	// Stops is what an operator has to decide about the Member before a later wave can begin, zero for nothing.
@@ -103,6 +110,7 @@ func (b Barrier) Judge(members []Member, now time.Time) []Result {
 			e.add(peers[added])
 		}
 		e.judge(p)
+		p.result.IsLast = p.Wave == peers[len(peers)-1].Wave
 	}
 	watch(peers[:added], peers, now)
 	return out

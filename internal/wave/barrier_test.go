@@ -65,7 +65,7 @@ func (f *fleet) lookAfter(d time.Duration, h Health) {
 func (f *fleet) judge() []Result {
 	all := barrier.Judge(f.members, f.now)
 	for i, s := range all {
-		f.members[i].Record.Wait, f.members[i].IsLater = s.Wait, !s.IsFirst
+		f.members[i].Record.Wait, f.members[i].IsLater, f.members[i].IsLast = s.Wait, !s.IsFirst, s.IsLast
 	}
 	return all
 }

@@ -183,13 +183,14 @@ func (f Field) rejected(now time.Time) Field {
 }
 
 // seeWatch records what a Watch shows. Without health checks, a change has also soaked after the soak time without a
-// known problem. With checks, only Watched observations count.
-func (r *SettingsRecord) seeWatch(w *Watch, now time.Time, soak time.Duration) {
+// known problem. If the checks prove something to others, only Watched observations count.
+func (r *SettingsRecord) seeWatch(w *Watch, now time.Time, soak time.Duration, provesToOthers bool) {
 	if w.Revision != r.Revision {
 		return
 	}
 	last := &w.Last
-	showsNoProblem := last.Health == NotChecked && !last.HasChecks
+	needsChecks := last.HasChecks && provesToOthers
+	showsNoProblem := last.Health == NotChecked && !needsChecks
 	hasLasted := last.Complete && showsNoProblem && now.Sub(w.CalmSince) >= soak
 	isOnTrial := len(r.unsoaked()) > 0
 	hasSoaked := (w.Soaked || hasLasted) && !w.isFailing()

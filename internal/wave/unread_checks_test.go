@@ -27,3 +27,20 @@ func TestValueDoesNotSoakWithUnreadChecks(t *testing.T) {
 		}
 	}
 }
+
+func TestValueSoaksWhereNobodyReadsTheChecks(t *testing.T) {
+	for name, member := range map[string]int{"a passed canary": canary, "the last wave": canary + 1} {
+		f := newFleet(t, files("old"), files("old"))
+		f.give(member, files("new"))
+		f.running[member] = files("new")
+		for range 2 {
+			f.members[member].Passed = member == canary
+			f.judge()
+			f.see(member, files("new"), Sample{Complete: true, Health: NotChecked, HasChecks: true})
+			f.now = f.now.Add(soak)
+		}
+		if len(f.members[member].Record.unsoaked()) > 0 {
+			t.Errorf("%s: the value has not soaked", name)
+		}
+	}
+}

@@ -309,6 +309,7 @@ func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, result wave.Result, n
 	e.result = result
 	e.Record.Wait = result.Wait
 	e.IsLater = !result.IsFirst
+	e.IsLast = result.IsLast
 	switch {
 	case result.Hold.Blocks():
 		e.admitted = ""

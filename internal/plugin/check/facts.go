@@ -48,8 +48,9 @@ type Facts struct {
 	Expiries  []Expiry
 	Plan      model.Fact[Plan]
 
-	// failed has a finding for each server that setFailedAside has removed from the other facts.
-	failed []Finding
+	// failed has a finding, and failedNames the name, of each server that setFailedAside has removed from the other facts.
+	failed      []Finding
+	failedNames []string
 }
 
 // Admission contains the messages of admission.

@@ -48,7 +48,7 @@ func (u *upgrade) waits() []Finding {
 			found = append(found, finding(Blocked, "the rollout would wait for the reason that the check %s names", other))
 		case w.Rule == plan.RespectPause && len(p.Paused) > 0, w.Rule == plan.RequireHealthyControlPlane && len(doubts)+len(unhealthy) > 0:
 			// found has the cause
-		case len(u.failed) > 0 && w.Offers(model.RemedyChangeSpec):
+		case u.isAboutFailed(w) && w.Offers(model.RemedyChangeSpec):
 			// A forecast has no time after which the planner gives up a server.
 			found = append(found, finding(Warning, "%s", w.Message))
 		case w.Cause == model.CauseUnreachable:

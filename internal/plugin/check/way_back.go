@@ -7,6 +7,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/quorum"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -53,6 +54,9 @@ func (u *upgrade) setFailedAside() {
 	if u.Target.Compare(lowest) < 0 {
 		return
 	}
+	if members := s.Etcd.Members; s.ControlPlane.HasMembers() && members.Known && !quorum.Has(members.Value).OK {
+		return // no version brings the quorum back
+	}
 	var names []string
 	for _, m := range s.Machines {
 		tried := recorded(m)
@@ -64,12 +68,13 @@ func (u *upgrade) setFailedAside() {
 		}
 		if m.NodeName == "" || s.IsUnhealthy(&m) {
 			names = append(names, m.Name)
-			u.failed = append(u.failed, finding(Warning, "Machine %s does not work with %s, which this version replaces", m.Name, tried))
+			u.failed = append(u.failed, finding(Warning, "Machine %s does not work with %s so far, and this version replaces that one", m.Name, tried))
 		}
 	}
 	if len(names) == 0 {
 		return
 	}
+	u.failedNames = names
 	s.Machines = slices.DeleteFunc(slices.Clone(s.Machines), func(m model.Machine) bool { return slices.Contains(names, m.Name) })
 	s.Etcd.Members.Value = slices.DeleteFunc(slices.Clone(s.Etcd.Members.Value), func(m model.Member) bool {
 		// A member that has not started has no name yet, and an alarm is a problem of the whole cluster.
@@ -77,6 +82,12 @@ func (u *upgrade) setFailedAside() {
 		return len(m.Alarms) == 0 && (isNew || slices.Contains(names, m.Machine))
 	})
 	u.Expiries = slices.DeleteFunc(slices.Clone(u.Expiries), func(e Expiry) bool { return slices.Contains(names, e.Machine) })
+}
+
+// isAboutFailed reports whether a wait names a server that is set aside.
+func (u *upgrade) isAboutFailed(w model.Wait) bool {
+	isFailed := func(b model.Blocker) bool { return slices.Contains(u.failedNames, b.Name) }
+	return slices.Contains(u.failedNames, w.Machine) || slices.ContainsFunc(w.Blockers, isFailed)
 }
 
 // recorded returns the version in the spec of a Machine, zero if the version is invalid.

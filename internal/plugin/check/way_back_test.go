@@ -42,7 +42,7 @@ var failures = map[string]func(*upgrade){
 	"a member not started": func(u *upgrade) { u.addFailed(model.Machine{NodeAbsent: true}, model.Member{ID: 4, Learner: true}) },
 	"is not Ready": func(u *upgrade) {
 		u.addFailed(model.Machine{NodeName: "cp-d", Node: known(model.Node{Exists: true, Ready: model.ConditionUnknown})}, model.Member{ID: 4, Name: "cp-d", Machine: "cp-d"})
-		u.Plan = known(Plan{Waits: []model.Wait{{Rule: plan.RequireHealthyControlPlane, Remedies: []model.WaitRemedy{model.RemedyChangeSpec}}}})
+		u.Plan = known(Plan{Waits: []model.Wait{{Rule: plan.RequireHealthyControlPlane, Machine: "cp-d", Remedies: []model.WaitRemedy{model.RemedyChangeSpec}}}})
 	},
 	"fails in place": func(u *upgrade) {
 		m := &u.Observation.Machines[1]
@@ -149,4 +149,24 @@ func TestAnUpgradeThatDestroysTheOnlyBackupSaysSo(t *testing.T) {
 	u.Plan = known(Plan{LosesHosts: true})
 	u.to(runs)
 	g.Expect(u.judge().Findings()).NotTo(ContainSubstring(destroys), "the way back")
+}
+
+func TestAFailedServerHidesNoOtherProblem(t *testing.T) {
+	for name, given := range map[string]func(*upgrade){
+		"another wait": func(u *upgrade) {
+			u.Plan = known(Plan{Waits: []model.Wait{{Rule: plan.RequireChangeInPlace, Machine: "cp-a", Remedies: []model.WaitRemedy{model.RemedyChangeSpec}}}})
+		},
+		"no quorum": func(u *upgrade) {
+			for i := 1; i < 3; i++ {
+				m := &u.Observation.Machines[i]
+				m.Version, m.Node.Value.Ready = mistyped, model.ConditionUnknown
+				u.member(i).Answers = known(false)
+			}
+		},
+	} {
+		u := pending("v1.36.3+rke2r3")
+		failures["never joins"](u)
+		given(u)
+		NewWithT(t).Expect(u.judge().Result).To(Equal(Blocked), name)
+	}
 }

@@ -113,7 +113,7 @@ func TestResumeAsksForSeveralClusters(t *testing.T) {
 	g.Expect(w.resume(Resume{}, strings.NewReader("n\n"), w.keys[:1])).NotTo(Succeed(), "one cluster with two holds")
 	g.Expect(w.reasons()).To(Equal([]string{"audit; incident", "incident"}))
 
-	g.Expect(w.resume(Resume{}, answerAfter(func() { w.hold(w.keys, "meanwhile") }), w.keys)).To(Succeed())
+	g.Expect(w.resume(Resume{}, answerAfter(func() { w.hold(w.keys, "meanwhile") }), w.keys)).To(MatchError(ErrNeedsOperator))
 	g.Expect(w.reasons()).To(HaveEach("meanwhile"))
 
 	g.Expect(w.resume(Resume{}, strings.NewReader(""), w.keys[:1])).To(Succeed(), "one hold needs no question")

@@ -106,6 +106,9 @@ func (r Resume) end(ctx context.Context, c *cluster, chosen []hold) error {
 	}
 	if len(staying) > 0 {
 		r.Console.Line("%s stays held: %s.", c.key, reasonsOf(staying))
+		if r.Reason == "" { // the hold is newer than the question
+			return ErrNeedsOperator
+		}
 		return nil
 	}
 	r.Console.Line(text, c.key)

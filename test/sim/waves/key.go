@@ -38,7 +38,7 @@ func (k *keyWriter) cluster(c *cluster, w world) {
 	k.bytes = append(k.bytes, byte(watch.Last.Health), byte(len(watch.Last.Running)), byte(m.Record.Generation-c.stored.Generation))
 	k.flags(c.isDue, c.broken, c.offline, c.paused, c.troubleLasts, c.isStale, c.isNoisy, c.hasShownHarm)
 	k.flags(m.Current, m.Paused, m.Passed, m.PassesStops, watch.Revision == m.Record.Revision, watch.Last.NeedsOperator)
-	k.flags(watch.Soaked, watch.Last.Waits, watch.Last.Complete, watch.Last.Watched, m.IsLater)
+	k.flags(watch.Soaked, watch.Last.Waits, watch.Last.Complete, watch.Last.Watched, m.IsLater, m.IsLast)
 	k.age(watch.CalmSince, soakTicks)
 	k.age(watch.SoakingSince, soakTicks)
 	k.age(watch.UnhealthySince, 1)

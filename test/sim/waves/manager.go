@@ -56,7 +56,7 @@ func (x *expansion) judgeAs(w *world, isOwn func(*cluster) bool) {
 		s.Wait.Since = time.Time{} // the model has no overdue waits
 		watchBegins := s.Watched && !c.result.Watched
 		c.isStale = c.isStale || watchBegins || !reflect.DeepEqual(s.Wait, c.member.Record.Wait)
-		c.result, c.member.Record.Wait, c.member.IsLater = s, s.Wait, !s.IsFirst
+		c.result, c.member.Record.Wait, c.member.IsLater, c.member.IsLast = s, s.Wait, !s.IsFirst, s.IsLast
 		c.report.Asks = ""
 		if s.Hold.Reason == wave.LastLook || s.Hold.Reason == wave.Unconfirmed {
 			c.report.Asks = wave.Everyone
