@@ -101,6 +101,7 @@ func TestBackupIsComparedFirst(t *testing.T) {
 		return backup(func(b *model.Backup) { b.NewestNode, b.NewestVersion = "node-cp-2", runs })
 	}
 	runs := func(i int, version string) change { return machine(i, func(m *model.Machine) { m.Runs = version }) }
+	recorded := machine(1, func(m *model.Machine) { m.Version = "v1.36.3+rke2r2" })
 	upgraded := func(s *model.Observation) {
 		runs(2, "v1.36.9+rke2r1")(s)
 		newest("v1.36.9+rke2r1")(s)
@@ -127,7 +128,7 @@ func TestBackupIsComparedFirst(t *testing.T) {
 		{name: "only the spec is old, or the server has no Machine", given: healthy(3, fromBackup, newest("v1.36.9+rke2r1")), rule: waits, blames: "cp"},
 		{name: "an upgrade is due", given: healthy(3, fromBackup, newest("v1.35.3+rke2r1")), action: confirm},
 		{name: "the spec skips a minor version", given: healthy(3, fromBackup, newest("v1.34.3+rke2r1")), rule: waits, blames: "cp"},
-		{name: "a restore has undone an upgrade", given: healthy(1, fromBackup, runs(1, "v1.35.3+rke2r1"), newest("v1.35.3+rke2r1")), rule: waits, blames: "cp"},
+		{name: "a restore has undone an upgrade", given: healthy(1, fromBackup, recorded, runs(1, "v1.35.3+rke2r1"), newest("v1.35.3+rke2r1")), rule: waits, blames: "cp"},
 		{name: "a newer server", given: healthy(4, replicas(3), fromBackup, withoutMachine), rule: waits, blames: "node-cp-4"},
 		{name: "a newer server that is off", given: healthy(4, replicas(3), fromBackup, dead(4), withoutMachine), rule: waits, blames: "node-cp-4"},
 		{name: "a removed server", given: healthy(3, fromBackup, replaced), rule: waits, blames: "cp-1"},

@@ -72,6 +72,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,
 		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot, InPlace: v.InPlace, Schedule: environment.ScheduleOf(&s.ControlPlane),
+		FromBackup: s.Backup != nil,
 	}
 	for i, state := range v.Servers {
 		if m, _ := s.MachineByName(f.names.Machine[i]); Recovers(m) {
@@ -196,6 +197,9 @@ func (f *forecaster) look() model.Observation {
 	s.Rotation = f.rotation(seen.Rotation)
 	s.Etcd.Placeholder = seen.Etcd.Placeholder
 	s.ControlPlane.Slot = v.Schedule.Slot()
+	if !v.FromBackup {
+		s.Backup = nil
+	}
 	if !v.Schedule.WindowClosed {
 		s.ControlPlane.ClosedWindow = nil
 	}
