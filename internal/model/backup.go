@@ -1,6 +1,9 @@
 package model
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Backup is what the comparison of restored objects with the running cluster needs beside the rest of an Observation.
 // A backup of the management cluster may be older than the cluster.
@@ -31,3 +34,9 @@ type ConfirmBackup struct{}
 
 // Describe implements Action.
 func (ConfirmBackup) Describe() string { return "confirm that the restored objects match the cluster" }
+
+// IsUnmanaged reports whether the user has declared the server of a member as one without a Machine.
+func (s *Observation) IsUnmanaged(m Member) bool {
+	declared := s.ControlPlane.UnmanagedServers
+	return m.Machine == "" && (slices.Contains(declared, m.Node) || slices.Contains(declared, m.Name))
+}

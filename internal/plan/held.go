@@ -44,7 +44,7 @@ func (v *view) rolloutHeld() []model.Wait {
 // endOfHold returns the instruction that ends a hold.
 func endOfHold(by model.HoldSetting) string {
 	const (
-		annotation = "remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout"
+		annotation = "run kubectl drover resume, or end all holds at once: remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout"
 		field      = "set spec.rollout.hold to false, in Git or in the Cluster's topology if the value comes from there"
 	)
 	switch by {

@@ -129,7 +129,8 @@ func (v *view) acceptsJoin() bool {
 // may show that the server has joined already.
 func (v *view) canBlockJoin(m *model.Machine) bool {
 	members := v.Etcd.Members.Value
-	return m.SeenFor >= model.FailureAfter && quorum.Join(members).OK && !slices.ContainsFunc(members, func(member model.Member) bool { return member.Machine == "" })
+	isUnmatched := func(member model.Member) bool { return member.Machine == "" && !v.IsUnmanaged(member) }
+	return m.SeenFor >= model.FailureAfter && quorum.Join(members).OK && !slices.ContainsFunc(members, isUnmatched)
 }
 
 // mayJoin reports whether the Machine's host may be about to join: the server has

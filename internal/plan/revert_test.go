@@ -126,6 +126,10 @@ func TestDeletedServerWithoutANode(t *testing.T) {
 		return healthy(2, append([]change{replicas(1), withoutNode(2, since), silent(2), deleting(2, model.PhaseWaitingForPreTerm)}, more...)...)
 	}
 	placeholder := func(s *model.Observation) { s.Etcd.Placeholder = 9 }
+	firstIsUnmanaged := func(s *model.Observation) {
+		s.Machines, s.Etcd.Members.Value[0].Machine = s.Machines[1:], ""
+		unmanaged(s)
+	}
 	released := machine(2, func(m *model.Machine) { m.PreTerminateHook, m.Phase = false, model.PhaseDeletingInfra })
 	remove := model.RemoveMember{Member: 2, Precondition: model.Drained, Name: "node-cp-2-0000000a", Machine: "cp-2"}
 	late := remove
@@ -134,6 +138,7 @@ func TestDeletedServerWithoutANode(t *testing.T) {
 		{name: "the list proves the quorum", given: deleted(0), action: remove},
 		{name: "the server may join soon", given: deleted(time.Minute, removed(2)), rule: "wait_for_join_before_release"},
 		{name: "the server is kept out", given: deleted(2*time.Minute, removed(2)), action: model.BlockJoins{Machine: "cp-2"}},
+		{name: "also beside an unmanaged server", given: deleted(2*time.Minute, removed(2), firstIsUnmanaged), action: model.BlockJoins{Machine: "cp-2"}},
 		{name: "and released", given: deleted(2*time.Minute, removed(2), placeholder), action: model.ReleasePreTerminateHook{Machine: "cp-2"}},
 		{name: "the host still runs", given: deleted(3*time.Minute, removed(2), placeholder, released), rule: "wait_for_host_deletion"},
 		{name: "the placeholder has expired", given: deleted(8*time.Minute, removed(2), released), action: model.BlockJoins{Machine: "cp-2"}},

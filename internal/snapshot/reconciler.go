@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/transfer"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/snapshot/storage"
 )
 
 // reconcile takes one snapshot if necessary, and updates the status.
@@ -81,6 +82,9 @@ func (r *Reconciler) provide(ctx context.Context, s *controlplanev1.RKE2Snapshot
 	default:
 		// The data of a large cluster are not copied all the time.
 		after = max(r.RetryAfter, 10*time.Since(began))
+	}
+	if s.Status.OnHost && errors.Is(failure, storage.ErrNoBucket) {
+		failure = errLeftOnHost // as the listing reports
 	}
 	return after, r.report(ctx, s, o, failure)
 }

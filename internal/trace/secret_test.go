@@ -17,7 +17,7 @@ import (
 // added here after a check.
 var texts = []string{
 	"AdvanceRotation.Rotation", "AdvanceRotation.Step",
-	"AllowRemediation.Machine", "AnnounceRestart.Machine", "Backup.NodesUnread", "Backup.Unadopted",
+	"AllowRemediation.Machine", "AnnounceRestart.Machine", "Backup.NewestNode", "Backup.NewestVersion", "Backup.NodesUnread", "Backup.Unadopted",
 	"BlockJoins.Machine",
 	"Blocker.Kind", "Blocker.Name", "Blocker.Unblock",
 	"CallAttempt.Machine", "CallAttempt.Message", "CallAttempt.State", "CallSupervisor.Call", "CallSupervisor.Machine",

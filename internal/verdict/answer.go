@@ -84,6 +84,8 @@ func (f Facts) topic() Topic {
 		rule = f.Waits[0].Rule
 	}
 	restartsOnPurpose := f.State == Progressing && f.Cause == model.CauseWork && plan.Of(rule).Activity == plan.Restarting
+	// The conditions count only the servers that have a Machine.
+	missesMachines := f.Outage == Unavailable && (rule == plan.CompareBackupWithCluster || rule == plan.AccountForEveryServer)
 	switch {
 	case f.IsPaused:
 		return Paused
@@ -91,7 +93,7 @@ func (f Facts) topic() Topic {
 		return f.Unreported
 	case f.Activity == Deleting, f.Activity == Restoring: // both stop all servers
 		return f.Activity
-	case f.Outage != "" && !restartsOnPurpose:
+	case f.Outage != "" && !restartsOnPurpose && !missesMachines:
 		return f.Outage
 	case f.Unreported != "":
 		return Stale

@@ -1,6 +1,11 @@
 package verdict
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
 
 func TestNothingHidesASilentManager(t *testing.T) {
 	for name, f := range map[string]Facts{
@@ -16,5 +21,12 @@ func TestNothingHidesASilentManager(t *testing.T) {
 		if a := f.Answer(); a.State != NeedsOperator || a.Topic != Stale {
 			t.Errorf("%s: %+v", name, a)
 		}
+	}
+}
+
+func TestServersWithoutAMachineAreNoOutage(t *testing.T) {
+	f := Facts{Verdict: Verdict{State: NeedsOperator}, Waits: []model.Wait{{Rule: plan.CompareBackupWithCluster}}, Outage: Unavailable}
+	if a := f.Answer(); a.Topic != Blocked {
+		t.Errorf("got %+v", a)
 	}
 }

@@ -136,6 +136,14 @@ var cases = map[string]struct {
 		},
 		want: []want{{"EtcdClusterHealthy", isFalse, "NotHealthy", "node-old-1 matches no Machine"}},
 	},
+	"a member is unmanaged": {
+		change: func(in *Input) {
+			in.Observation.ControlPlane.UnmanagedServers = []string{"node-old"}
+			in.Observation.Etcd.Members.Value = append(in.Observation.Etcd.Members.Value,
+				model.Member{ID: 9, Name: "node-old-1", Node: "node-old", Answers: model.Known(true, now)})
+		},
+		want: []want{{"EtcdClusterHealthy", isTrue, "Healthy", ""}},
+	},
 	"a scheduler crashes": {
 		change: func(in *Input) {
 			fact := model.Known(false, now)

@@ -74,7 +74,7 @@ func (r reporter) etcd() metav1.Condition {
 	}
 	var unhealthy, unclear []string
 	for _, m := range members.Value {
-		problem, known := memberProblem(m)
+		problem, known := r.memberProblem(m)
 		switch {
 		case problem == "":
 		case known:
@@ -109,7 +109,7 @@ func healthOf(kind string, unhealthy, unclear []string) metav1.Condition {
 
 // memberProblem returns why a member is not a healthy voter with a Machine,
 // empty for none. known is false if the state of the member is unknown.
-func memberProblem(m model.Member) (problem string, known bool) {
+func (r reporter) memberProblem(m model.Member) (problem string, known bool) {
 	name := "Member " + m.Label()
 	if m.Started() && m.Learner {
 		return name + " is a learner and not yet a voter", true
@@ -117,7 +117,7 @@ func memberProblem(m model.Member) (problem string, known bool) {
 	if what, sure := m.UnhealthyReason(); what != "" {
 		return name + " " + what, sure
 	}
-	if m.Machine == "" {
+	if m.Machine == "" && !r.Observation.IsUnmanaged(m) {
 		return name + " matches no Machine", true
 	}
 	return "", true

@@ -104,7 +104,7 @@ func (r reporter) member(m model.Machine) metav1.Condition {
 	if !listed {
 		return no(kind, controlplanev1.NotHealthyReason, "The Machine has no etcd member")
 	}
-	switch problem, known := memberProblem(member); {
+	switch problem, known := r.memberProblem(member); {
 	case problem == "":
 		return yes(kind, controlplanev1.HealthyReason, "")
 	case known:

@@ -110,6 +110,13 @@ func (f *forecaster) run() error {
 	case needsOperator(d) && !isAssumed:
 		f.out.Waits = d.Waits
 		return nil
+	case !d.Settled() && slices.ContainsFunc(f.first.Etcd.Members.Value, f.first.IsUnmanaged):
+		// The model takes a member without a Machine for the remains of a deleted server.
+		if d.Action != nil {
+			f.record(Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule})
+		}
+		f.out.Unmodelled = true
+		return nil
 	case d.Action == nil && !d.Settled():
 		// The wait may be for time, or for a fact that the model assumes.
 	case !f.follow(d):

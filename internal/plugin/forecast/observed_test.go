@@ -92,3 +92,11 @@ func TestAForecastRenewsAfterARevert(t *testing.T) {
 		g.Expect(f.Waits).To(ConsistOf(And(HaveField("Rule", plan.NeverRepeatRevertedChange), HaveField("Message", HaveSuffix("RKE2 was not healthy")))))
 	}
 }
+
+func TestAForecastInventsNothingBesideAnUnmanagedServer(t *testing.T) {
+	s := fleet(3, 1, false)
+	s.Machines, s.Etcd.Members.Value[2].Machine = s.Machines[:2], ""
+	s.ControlPlane.UnmanagedServers = []string{s.Etcd.Members.Value[2].Name}
+	NewWithT(t).Expect(foresee(t, s)).To(And(
+		HaveField("Unmodelled", true), HaveField("Waits", BeEmpty()), HaveField("Events", ConsistOf(HaveField("Rule", plan.CreateMissingServer)))))
+}

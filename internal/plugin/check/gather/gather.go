@@ -136,7 +136,7 @@ func (r *reader) withVersion(release string) *controlplanev1.RKE2ControlPlane {
 func (r *reader) open(ctx context.Context, seen *inspect.Seen) (*connect.Session, error) {
 	i := slices.IndexFunc(r.observation.Machines, func(m model.Machine) bool { return m.NodeName != "" })
 	if i < 0 {
-		return nil, errors.New("no server has a Node yet")
+		return nil, errors.New("no Machine has a Node yet")
 	}
 	if node := r.observation.Machines[i].Node; !node.Known && seen.Forbidden != "" {
 		return nil, errors.New(seen.Forbidden)
