@@ -126,10 +126,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.PreviousNodes = o.previousNodes(ctx, s, w)
 	observed.Backup = o.backup(ctx, s, w)
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
-	observed.Cluster.EndpointOutage = w.outage
-	observed.Cluster.Refusal = w.refusal
-	observed.Cluster.ManagesItself = desired.RestoresOnFailure(s.ControlPlane) && o.restores().ManagesItself(ctx, s)
-	observed.Cluster.VirtualIP = virtualIP(ctx, s, w, &observed)
+	o.addAccess(ctx, s, w, &observed)
 	findForgotten(&observed, w)
 	explainHosts(s, w, &observed)
 	o.findStartProblems(ctx, s, &observed)
@@ -149,6 +146,14 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	o.slowJoins(ctx, s, &observed)
 	o.nextServer(ctx, s, &observed)
 	return observed, nil
+}
+
+// addAccess adds how the cluster is reached.
+func (o *Observer) addAccess(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) {
+	observed.Cluster.EndpointOutage = w.outage
+	observed.Cluster.Refusal = w.refusal
+	observed.Cluster.ManagesItself = desired.RestoresOnFailure(s.ControlPlane) && o.restores().ManagesItself(ctx, s)
+	observed.Cluster.VirtualIP = virtualIP(ctx, s, w, observed)
 }
 
 // nextServer adds what a new server needs, if one may be created.

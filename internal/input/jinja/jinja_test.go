@@ -13,6 +13,8 @@ import (
 )
 
 // Each line of these is a template, in which ¦ separates the tags.
+//
+//nolint:dupword // Jinja allows a double negation
 const (
 	valid = `{{ ds.meta_data.local_hostname }}
 {{- v1["region"] | default('a', true) | replace("-", '_') -}}
