@@ -38,11 +38,11 @@ test("filter and search narrow 1,000 clusters, and survive a reload", () =>
     await page.locator("button", { hasText: "Need an operator 4" }).click();
     assert.deepEqual(await names(page), urgent.slice(0, 4));
     await page.locator("button", { hasText: "Held or paused 1" }).click();
-    assert.match(await page.locator("#rows tr").innerText(), /rollouts are held: end of the quarter; pending: the change of 3 servers/);
+    await shows(page, "#rows tr", /rollouts are held: end of the quarter; pending: the change of 3 servers/);
     await page.locator("button", { hasText: "Waiting" }).click();
     await page.locator("#search").fill("wave:2");
     assert.deepEqual(await names(page), ["reports"]);
-    assert.match(await page.locator("#rows tr").innerText(), /wave 2\s*the rollout waits/);
+    await shows(page, "#rows tr", /wave 2\s*the rollout waits/);
     await page.locator("#search").fill("WINDOW berlin");
     assert.deepEqual(await names(page), ["ledger-eu"]);
     await page.reload();
