@@ -215,6 +215,27 @@ func TestAWorkerThatStopsOrResumesReportingIsObservedAtOnce(t *testing.T) {
 	g.Expect(told(ready, clusterv1.MachineNodeNotReadyReason)).To(BeEmpty(), "the worker still reaches a server")
 }
 
+func TestACertificateIsReadWhenANewServerHasStarted(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	r := &Reconciler{Client: w.Management}
+	server := func(healthy metav1.ConditionStatus, expiry metav1.Time) *clusterv1.Machine {
+		m := &clusterv1.Machine{ObjectMeta: builder.Meta(w.Cluster, "server")}
+		m.Labels[clusterv1.MachineControlPlaneLabel] = ""
+		m.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(w.ControlPlane, scope.ControlPlaneKind.WithVersion("v1beta2"))}
+		m.Status.CertificatesExpiryDate = expiry
+		m.Status.Conditions = []metav1.Condition{{Type: controlplanev1.MachineAPIServerPodHealthyCondition, Status: healthy}}
+		return m
+	}
+	told := func(before, after metav1.ConditionStatus, expiry metav1.Time) []string {
+		q := &names{}
+		r.machineEventsForUpkeep().Update(t.Context(), event.UpdateEvent{ObjectOld: server(before, expiry), ObjectNew: server(after, expiry)}, q)
+		return q.added
+	}
+	g.Expect(told(metav1.ConditionUnknown, metav1.ConditionTrue, metav1.Time{})).To(ConsistOf(w.ControlPlane.Name))
+	g.Expect(told(metav1.ConditionTrue, metav1.ConditionTrue, metav1.Time{})).To(BeEmpty(), "nothing has changed")
+	g.Expect(told(metav1.ConditionUnknown, metav1.ConditionTrue, metav1.Unix(4e9, 0))).To(BeEmpty(), "the date is known")
+}
+
 // A second event would cause a second observation.
 func TestTheEndOfAMachineIsReportedOnce(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)

@@ -72,7 +72,7 @@ func (r *Reconciler) machineEventsForUpkeep() handler.Funcs {
 			if upkeep.MayNeedWorkerRead(before, after) {
 				r.enqueueClusterAfter(ctx, after, max(upkeepDelay, r.DetailInterval), q)
 			}
-			if specOrMetadataChanged(before, after) || before.Status.NodeRef != after.Status.NodeRef {
+			if specOrMetadataChanged(before, after) || before.Status.NodeRef != after.Status.NodeRef || upkeep.MayNeedServerRead(before, after) {
 				enqueue(q, ownersOf(before, after))
 			}
 		},

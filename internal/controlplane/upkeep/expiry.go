@@ -12,10 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload"
@@ -87,6 +89,13 @@ func (u *Upkeep) certificates(ctx context.Context, s *scope.Scope) error {
 	}
 	wg.Wait()
 	return errors.Join(errs...)
+}
+
+// MayNeedServerRead reports whether the API server of a Machine has become healthy before its certificate was read. The
+// first read often comes while the server still starts.
+func MayNeedServerRead(before, after *clusterv1.Machine) bool {
+	const healthy = controlplanev1.MachineAPIServerPodHealthyCondition
+	return after.Status.CertificatesExpiryDate.IsZero() && !conditions.IsTrue(before, healthy) && conditions.IsTrue(after, healthy)
 }
 
 // expiryDue reports whether the certificate of a server is read now, and returns the key in the schedule. Each renewal
