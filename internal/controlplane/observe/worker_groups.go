@@ -170,13 +170,13 @@ func addProgress(g *workers.Group, machines []clusterv1.Machine, awaitsWindow bo
 		out.Stage = model.GroupLags
 		out.Wait.Message = fmt.Sprintf("%s has the strategy OnDelete (workers left: %d): delete its Machines, one after the other", g.Title(), outdated)
 		return
+	case !g.IsUnderWay(machines):
+		return
 	case outdated > 0:
 		out.Stage = model.GroupUpgrading
 		out.Left = outdated
-	case g.IsUnproven(machines):
-		out.Stage = model.GroupUnproven
 	default:
-		return
+		out.Stage = model.GroupUnproven
 	}
 	out.Wait = model.WorkerWait{Message: cmp.Or(quoted(g.ScalingUp), "Cluster API changes the workers; if nothing happens, read the events of the group")}
 	var waits []model.WorkerWait
