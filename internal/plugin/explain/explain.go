@@ -262,7 +262,7 @@ func (in Input) notes() []string {
 	for _, name := range in.Observation.ControlPlane.ForeignMachines {
 		out = append(out, "Machine "+name+" has the labels of a server, but is not counted, because the control plane does not own the Machine")
 	}
-	return out
+	return append(out, unmanagedNotes(in.Observation)...)
 }
 
 // quorum returns the state of etcd in one line.
