@@ -54,9 +54,11 @@ func command() *cobra.Command {
 	c := &cobra.Command{
 		Use: "bench", Short: "Measure what control-plane providers need to manage many clusters", SilenceUsage: true,
 		RunE: func(c *cobra.Command, _ []string) error {
-			computer := bench.Here()
 			if compare == "" {
-				return report.Add(docs, computer)
+				return report.Add(docs)
+			}
+			if err := o.Validate(); err != nil {
+				return err
 			}
 			load, commit := bench.Load(), bench.Commit(c.Context())
 			results, err := measureAll(c.Context(), strings.Split(compare, ","))
@@ -64,18 +66,25 @@ func command() *cobra.Command {
 			for i := range results {
 				results[i].Load, results[i].Commit = load, commit
 			}
-			return errors.Join(err, report.Add(docs, computer, results...), report.Print(c.OutOrStdout(), results))
+			if !o.Profile {
+				err = errors.Join(err, report.Add(docs, results...))
+			}
+			return errors.Join(err, report.Print(c.OutOrStdout(), results))
 		},
 	}
 	f := c.PersistentFlags()
 	f.StringVar(&compare, "compare", "drover,kcp", "Providers to measure, separated by commas: drover, kcp. If empty, the page is only written again.")
 	f.IntVar(&o.Clusters, "clusters", 50, "Number of workload clusters, each with 3 servers.")
-	f.IntVar(&o.Workers, "workers", 0, "Number of workers of each cluster.")
+	f.IntVar(&o.Workers, "workers", bench.Workers, "Number of workers of each cluster.")
+	f.IntVar(&o.Created, "created", 0, "Number of clusters that the providers create. The others are copies of these, which saves hours. If 0, all are created.")
+	f.BoolVar(&o.Real, "real", false, "Give each cluster a real API server, to check the simulation. Each needs about 400 MB.")
+	f.IntVar(&o.Unreachable, "unreachable", 0, "Number of clusters that become unreachable after the upgrade. Other clusters are upgraded meanwhile.")
+	f.BoolVar(&o.Profile, "profile", false, "Save profiles of the CPU beside the logs in "+bench.Dir+", and store no result.")
 	f.IntVar(&o.Upgrades, "upgrades", 10, "Number of clusters that are upgraded simultaneously.")
 	f.DurationVar(&o.Boot, "boot", 2*time.Minute, "Time that each new machine needs during an upgrade.")
 	f.DurationVar(&o.Rest, "rest", bench.FullRest, "Duration of the phase without changes. Providers check each cluster every 10 minutes.")
 	f.DurationVar(&o.Latency, "latency", 0, "Time that is added to each round trip to a workload cluster.")
-	f.BoolVar(&o.Brief, "brief", false, "Measure only the phases that the page compares: creation, restart, rest, upgrade and deletion.")
+	f.BoolVar(&o.Brief, "brief", false, "Leave out the quiet minutes before the first cluster and after the last one.")
 	f.StringVar((*string)(&o.Until), "until", string(bench.After), fmt.Sprintf("Last phase of the measurement, one of %v.", bench.Phases))
 	c.AddCommand(&cobra.Command{
 		Use: "measure", Hidden: true, Args: cobra.NoArgs,

@@ -62,23 +62,19 @@ func Commit(ctx context.Context) string {
 	return strings.TrimSpace(string(out))
 }
 
-// memoryOf returns the sum of a field of /proc/PID/status for all processes of the
-// providers, in bytes.
-func memoryOf(providers []*provider.Provider, field string) float64 {
-	programs := map[string]bool{}
-	for _, p := range providers {
-		for _, process := range p.Processes {
-			programs[filepath.Base(process.Argv[0])] = true
-		}
-	}
-	sum := 0.0
+// memoryOf returns a field of /proc/PID/status for the process of a provider, in bytes.
+func memoryOf(p *provider.Provider, field string) float64 {
+	// Both providers of Drover have the same binary, and differ in the first argument.
+	argv := p.Processes[0].Argv
+	flag, _, _ := strings.Cut(argv[1], "$")
 	folders, _ := filepath.Glob("/proc/[0-9]*")
 	for _, folder := range folders {
-		if program, _, _ := strings.Cut(first(filepath.Join(folder, "cmdline"), ""), "\x00"); programs[filepath.Base(program)] {
-			sum += bytesIn(filepath.Join(folder, "status"), field)
+		program, args, _ := strings.Cut(first(filepath.Join(folder, "cmdline"), ""), "\x00")
+		if filepath.Base(program) == filepath.Base(argv[0]) && strings.HasPrefix(args, flag) {
+			return bytesIn(filepath.Join(folder, "status"), field)
 		}
 	}
-	return sum
+	return 0
 }
 
 // bytesIn returns the amount of memory in the first line that begins with a prefix.

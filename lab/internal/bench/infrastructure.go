@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -28,6 +29,8 @@ import (
 type infrastructure struct {
 	client client.Client
 	fleet  *fleet.Fleet
+	// clientCA names the Secret of the CA that signs the certificates of clients.
+	clientCA secret.Purpose
 	// bootTime is the time.Duration from the creation of a machine until its server runs.
 	bootTime atomic.Int64
 }
@@ -66,14 +69,13 @@ func (i *infrastructure) cluster(ctx context.Context, r reconcile.Request) (reco
 
 func (i *infrastructure) machine(ctx context.Context, r reconcile.Request) (reconcile.Result, error) {
 	object, machine := &labv1.LabMachine{}, &clusterv1.Machine{}
-	err := i.client.Get(ctx, r.NamespacedName, object)
-	if apierrors.IsNotFound(err) {
+	hostErr, machineErr := i.client.Get(ctx, r.NamespacedName, object), i.client.Get(ctx, r.NamespacedName, machine)
+	// The Machine of a copy can reach the cache before its host.
+	isDeleted := apierrors.IsNotFound(machineErr) || !machine.DeletionTimestamp.IsZero()
+	if apierrors.IsNotFound(hostErr) && isDeleted {
 		return reconcile.Result{}, i.fleet.PowerOff(ctx, r.Name)
 	}
-	if err != nil {
-		return reconcile.Result{}, err
-	}
-	if err := i.client.Get(ctx, r.NamespacedName, machine); err != nil {
+	if err := cmp.Or(hostErr, machineErr); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
 	if machine.Spec.Bootstrap.DataSecretName == nil || ptr.Deref(object.Status.Initialization.Provisioned, false) {
@@ -97,14 +99,21 @@ func (i *infrastructure) machine(ctx context.Context, r reconcile.Request) (reco
 }
 
 func (i *infrastructure) boot(ctx context.Context, m *clusterv1.Machine) (netip.Addr, error) {
-	server, etcd := &secret.Certificate{Purpose: secret.ClusterCA}, &secret.Certificate{Purpose: secret.EtcdCA}
-	cas := secret.Certificates{server, etcd}
-	err := cas.Lookup(ctx, i.client, client.ObjectKey{Namespace: m.Namespace, Name: m.Spec.ClusterName})
+	cas, err := i.cas(ctx, m.Spec.ClusterName)
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	return i.fleet.Boot(ctx, m, cas)
+}
+
+func (i *infrastructure) cas(ctx context.Context, cluster string) (fleet.CAs, error) {
+	all := secret.Certificates{{Purpose: secret.ClusterCA}, {Purpose: i.clientCA}, {Purpose: secret.EtcdCA}}
+	err := all.Lookup(ctx, i.client, client.ObjectKey{Namespace: namespace, Name: cluster})
 	if err == nil {
-		err = cas.EnsureAllExist()
+		err = all.EnsureAllExist()
 	}
 	if err != nil {
-		return netip.Addr{}, fmt.Errorf("read certificate authorities: %w", err)
+		return fleet.CAs{}, fmt.Errorf("read certificate authorities: %w", err)
 	}
-	return i.fleet.Boot(ctx, m, server.KeyPair, etcd.KeyPair)
+	return fleet.CAs{Server: all[0].KeyPair, Client: all[1].KeyPair, Etcd: all[2].KeyPair}, nil
 }

@@ -1,7 +1,9 @@
 package bench
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -31,8 +33,10 @@ type Phase string
 const (
 	// Idle is a quiet minute before the first cluster is created.
 	Idle Phase = "idle"
-	// Create creates all clusters.
+	// Create creates the clusters.
 	Create Phase = "create"
+	// Copy adds copies of these clusters, if Options.Created asks for that.
+	Copy Phase = "copy"
 	// Restart is the time from the start of the program until it is connected to all
 	// clusters and has no work left.
 	Restart Phase = "restart"
@@ -42,12 +46,11 @@ const (
 	Rest Phase = "rest"
 	// Upgrade upgrades some clusters simultaneously.
 	Upgrade Phase = "upgrade"
-	// Unreachable is a quiet minute while 30 % of the clusters are unreachable.
+	// Unreachable is the time from the start of an outage until all its control planes show the outage.
 	Unreachable Phase = "unreachable"
 	// UpgradeRest upgrades as many other clusters meanwhile.
 	UpgradeRest Phase = "upgradeRest"
-	// Reconnect is the time from the end of the outage until the program is connected to all
-	// clusters and no reconcile is due.
+	// Reconnect is the time from the end of the outage until no control plane shows the outage.
 	Reconnect Phase = "reconnect"
 	// Delete deletes all clusters.
 	Delete Phase = "delete"
@@ -66,45 +69,61 @@ type Result struct {
 	// Load is the load directly before or after the measurement, which is more than 1 if other
 	// programs use the computer.
 	Load float64 `json:"load"`
-	// Peak is the maximum memory of the program, in bytes.
-	Peak float64 `json:"peak"`
+	// Computer is the host of the measurement.
+	Computer Computer `json:"computer"`
+	// Peaks are the maximum memory of the bootstrap provider and of the control-plane provider, in bytes.
+	Peaks [2]float64 `json:"peaks"`
 }
 
 // Phases contains all phases, in order.
-var Phases = []Phase{Idle, Create, Restart, Rest, Upgrade, Unreachable, UpgradeRest, Reconnect, Delete, After}
+var Phases = []Phase{Idle, Create, Copy, Restart, Rest, Upgrade, Unreachable, UpgradeRest, Reconnect, Delete, After}
 
 // work returns the work of each phase. A phase without work is skipped.
 func (r *run) work() map[Phase]func(context.Context) error {
-	o, unreachable := r.options, r.options.unreachable()
+	o, unreachable := r.options, r.options.Unreachable
 	work := map[Phase]func(context.Context) error{
 		Create: r.create, Restart: r.restart, Delete: r.delete,
 		Rest:    func(ctx context.Context) error { return await.Duration(ctx, o.Rest) },
 		Upgrade: func(ctx context.Context) error { return r.upgrade(ctx, unreachable, o.Upgrades) },
 	}
-	if o.Brief {
-		return work
+	if o.created() < o.Clusters {
+		work[Copy] = r.copy
 	}
-	work[Idle], work[After] = r.rest, r.rest
+	if !o.Brief {
+		work[Idle], work[After] = r.rest, r.rest
+	}
 	if unreachable > 0 {
-		work[Unreachable] = func(ctx context.Context) error { r.reach(unreachable, false); return r.rest(ctx) }
+		work[Unreachable] = func(ctx context.Context) error { return r.reach(ctx, false) }
 		work[UpgradeRest] = func(ctx context.Context) error { return r.upgrade(ctx, unreachable+o.Upgrades, o.Upgrades) }
-		work[Reconnect] = func(ctx context.Context) error { r.reach(unreachable, true); return r.awaitIdle(ctx) }
+		work[Reconnect] = func(ctx context.Context) error { return r.reach(ctx, true) }
 	}
 	return work
 }
 
-// unreachable returns the number of clusters that become unreachable.
-func (o Options) unreachable() int { return o.Clusters * 3 / 10 }
+// created returns the number of clusters that the program creates.
+func (o Options) created() int { return min(cmp.Or(o.Created, o.Clusters), o.Clusters) }
+
+// Validate returns an error if the options contradict each other.
+func (o Options) Validate() error {
+	switch last := slices.Index(Phases, o.Until); {
+	case last < 0:
+		return fmt.Errorf("phase %q is unknown: use one of %v", o.Until, Phases)
+	case o.Clusters < 1 || min(o.Workers, o.Created, o.Unreachable) < 0:
+		return errors.New("--clusters must be at least 1, and no number may be negative")
+	case o.Unreachable > 0 && o.Unreachable > o.Clusters-2:
+		return errors.New("--unreachable must leave two clusters for the upgrades before and during the outage")
+	case o.Real && (last > slices.Index(Phases, Rest) || o.created() < o.Clusters):
+		return errors.New("--real needs --until=rest, and clusters that are no copies")
+	default:
+		return nil
+	}
+}
 
 // Measure runs the phases with one program. The process must be in a network
 // namespace of its own. progress is called after each phase. If a phase fails, the result
 // contains the phases before.
 func Measure(ctx context.Context, o Options, progress func(Phase, Usage)) (*Result, error) {
-	last := slices.Index(Phases, o.Until)
-	if last < 0 {
-		return nil, fmt.Errorf("phase %q is unknown: use one of %v", o.Until, Phases)
-	}
-	o.Upgrades = max(1, min(o.Upgrades, (o.Clusters-o.unreachable())/2))
+	o.Upgrades = max(1, min(o.Upgrades, (o.Clusters-o.Unreachable)/2))
 	r, err := start(ctx, o)
 	if err != nil {
 		return nil, err
@@ -112,8 +131,8 @@ func Measure(ctx context.Context, o Options, progress func(Phase, Usage)) (*Resu
 	if err := r.startProgram(ctx); err != nil {
 		return nil, err
 	}
-	result, work := &Result{Options: o, Phases: map[Phase]Usage{}}, r.work()
-	for _, phase := range Phases[:last+1] {
+	result, work := &Result{Options: o, Computer: Here(), Phases: map[Phase]Usage{}}, r.work()
+	for _, phase := range Phases[:slices.Index(Phases, o.Until)+1] {
 		if work[phase] == nil {
 			continue
 		}
@@ -123,7 +142,9 @@ func Measure(ctx context.Context, o Options, progress func(Phase, Usage)) (*Resu
 		}
 		progress(phase, usage)
 		result.Phases[phase] = usage
-		result.Peak = max(result.Peak, memoryOf(r.provided, "VmHWM:"))
+		for i, p := range r.provided {
+			result.Peaks[i] = max(result.Peaks[i], memoryOf(p, "VmHWM:"))
+		}
 	}
 	return result, nil
 }
@@ -143,16 +164,27 @@ func (r *run) measure(ctx context.Context, phase Phase, do func(context.Context)
 	if err != nil {
 		return Usage{}, err
 	}
-	if phase == Restart {
+	if phase == Copy || phase == Restart {
 		r.stopProgram()
 		before = Usage{Probes: before.Probes, Workload: before.Workload, WorkloadByKind: before.WorkloadByKind} // the other totals begin again
+	}
+	if r.options.Profile {
+		r.profileCPU(ctx, phase)
 	}
 	began := time.Now()
 	if err := do(ctx); err != nil {
 		return Usage{}, err
 	}
 	after, _, _, err := r.scrape(ctx)
+	if err != nil {
+		return Usage{}, err
+	}
 	after.Seconds, after.HookWait = time.Since(began).Seconds(), r.hooks.take()
+	if err := r.saveHeaps(ctx, phase); err != nil {
+		return Usage{}, err
+	}
+	collected, _, _, err := r.scrape(ctx)
+	after.Heap = collected.Heap
 	return after.since(before), err
 }
 

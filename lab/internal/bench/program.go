@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/secret"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	labv1 "github.com/drover-project/drover/lab/api/v1beta2"
@@ -17,6 +18,8 @@ const (
 	namespace = "default"
 	// Servers is the number of servers of each cluster.
 	Servers = 3
+	// Workers is the usual number of workers of each cluster.
+	Workers = 3
 
 	controlPlaneGroup = "controlplane.cluster.x-k8s.io"
 	bootstrapGroup    = "bootstrap.cluster.x-k8s.io"
@@ -31,20 +34,25 @@ type Program struct {
 	// controlPlane and config are kinds, from and to versions of Kubernetes.
 	controlPlane, config string
 	from, to             string
+	// clientCA names the Secret of the CA that signs the certificates of clients.
+	clientCA secret.Purpose
 }
 
-// metricsPorts are the ports at which both providers of a program serve metrics.
-var metricsPorts = []int{9451, 9461}
+// The ports at which both providers of a program serve metrics and profiles.
+var metricsPorts, profilerPorts = []int{9451, 9461}, []int{9452, 9462}
+
+// coreMetricsPort is the port at which Cluster API's core manager serves metrics.
+const coreMetricsPort = 9441
 
 // Programs contains all programs by the name in flags.
 var Programs = map[string]Program{
 	"drover": {
 		Name: "Drover", providers: []string{"rke2-bootstrap", "rke2-control-plane"},
-		controlPlane: "RKE2ControlPlane", config: "RKE2ConfigTemplate", from: "v1.36.3+rke2r1", to: "v1.36.3+rke2r2",
+		controlPlane: "RKE2ControlPlane", config: "RKE2ConfigTemplate", from: "v1.36.3+rke2r1", to: "v1.36.3+rke2r2", clientCA: "cca",
 	},
 	"kcp": {
 		Name: "KubeadmControlPlane", providers: []string{"kubeadm-bootstrap", "kubeadm-control-plane"},
-		controlPlane: "KubeadmControlPlane", config: "KubeadmConfigTemplate", from: "v1.36.2", to: "v1.36.3",
+		controlPlane: "KubeadmControlPlane", config: "KubeadmConfigTemplate", from: "v1.36.2", to: "v1.36.3", clientCA: secret.ClusterCA,
 	},
 }
 
@@ -81,7 +89,9 @@ func (p Program) objects(name string, workers int) []client.Object {
 	if workers == 0 {
 		return objects
 	}
-	config := p.object(bootstrapGroup, p.config, name, map[string]any{"template": map[string]any{"spec": map[string]any{}}})
+	// Both providers have this field, and kubeadm accepts no empty spec.
+	spec := map[string]any{"files": []any{map[string]any{"path": "/etc/motd", "content": "worker"}}}
+	config := p.object(bootstrapGroup, p.config, name, map[string]any{"template": map[string]any{"spec": spec}})
 	return append(objects, config, &clusterv1.MachineDeployment{ObjectMeta: meta, Spec: clusterv1.MachineDeploymentSpec{
 		ClusterName: name, Replicas: ptr.To(int32(workers)), //nolint:gosec // a small number
 		Selector: metav1.LabelSelector{MatchLabels: map[string]string{clusterv1.ClusterNameLabel: name}},

@@ -40,6 +40,14 @@ type Options struct {
 	// each.
 	Clusters int `json:"clusters"`
 	Workers  int `json:"workers"`
+	// Created is the number of clusters that the program creates. The others are copies of these. Zero means all.
+	Created int `json:"created,omitempty"`
+	// Real gives each cluster a real API server.
+	Real bool `json:"real,omitempty"`
+	// Unreachable is the number of clusters in the outage.
+	Unreachable int `json:"unreachable,omitempty"`
+	// Profile saves profiles of the CPU, which needs CPU time.
+	Profile bool `json:"-"`
 	// Upgrades is the number of clusters that are upgraded simultaneously.
 	Upgrades int `json:"upgrades"`
 	// Boot is the time that each new machine needs during an upgrade. Real machines need
@@ -47,7 +55,7 @@ type Options struct {
 	Boot time.Duration `json:"boot,omitempty"`
 	// Latency is added to each round trip to a workload cluster.
 	Latency time.Duration `json:"latency,omitempty"`
-	// Brief leaves out the phases that the page does not compare.
+	// Brief leaves out the phases without clusters.
 	Brief bool `json:"brief,omitempty"`
 	// Until is the last phase.
 	Until Phase `json:"-"`
@@ -68,12 +76,8 @@ const (
 // address is the address of the management cluster.
 var address = netip.MustParseAddr("127.0.0.1")
 
-const (
-	// apiPort is the port of the API servers of all workload clusters.
-	apiPort = 16443
-	// supervisorPort is the port of RKE2's supervisor.
-	supervisorPort = 9345
-)
+// apiPort is the port of the API servers of all workload clusters.
+const apiPort = 16443
 
 // site makes all processes run in the network of this process.
 type site struct{}
@@ -86,15 +90,18 @@ func (site) Start(cmd *exec.Cmd) error { return cmd.Start() }
 
 // run is one measurement of one program.
 type run struct {
-	options  Options
-	program  Program
-	plane    *management.Plane
-	provided []*provider.Provider
-	running  []*management.Running
-	fleet    *fleet.Fleet
-	client   client.Client
-	machines *infrastructure
-	hooks    *hookWaits
+	options     Options
+	program     Program
+	folder      runfolder.Folder
+	plane       *management.Plane
+	core        *provider.Provider
+	runningCore *management.Running
+	provided    []*provider.Provider
+	running     []*management.Running
+	fleet       *fleet.Fleet
+	client      client.Client
+	machines    *infrastructure
+	hooks       *hookWaits
 }
 
 // start starts everything except the measured program.
@@ -112,12 +119,12 @@ func start(ctx context.Context, o Options) (*run, error) {
 		}
 		all = append(all, p)
 	}
-	core := all[0]
-	r.provided = all[1:]
+	r.core, r.provided = all[0], all[1:]
 	folder, err := runfolder.At(filepath.Join(Dir, fmt.Sprint(o.Program, "-", o.Clusters, "-", o.Workers)))
 	if err != nil {
 		return nil, err
 	}
+	r.folder = folder
 	claim, err := folder.Prepare()
 	if err != nil {
 		return nil, err
@@ -129,24 +136,44 @@ func start(ctx context.Context, o Options) (*run, error) {
 	if err := r.plane.InstallKinds(ctx, all...); err != nil {
 		return nil, err
 	}
-	if _, err := r.plane.StartProvider(ctx, core, management.StartRequest{}); err != nil {
+	if err := r.startCore(ctx); err != nil {
+		return nil, err
+	}
+	if err := r.startFleet(ctx); err != nil {
 		return nil, err
 	}
 	return r, r.startInfrastructure(ctx)
 }
 
-func (r *run) startInfrastructure(ctx context.Context) (err error) {
+func (r *run) startCore(ctx context.Context) (err error) {
+	r.runningCore, err = r.plane.StartProvider(ctx, r.core, management.StartRequest{})
+	return err
+}
+
+func (r *run) startFleet(ctx context.Context) (err error) {
+	servers := fleet.APIServers{Kube: filepath.Join(bin, "kube"), Etcd: management.EtcdURL, Dir: r.folder.Plane("").Data(), Port: apiPort}
+	o, ports := fleet.Options{Latency: r.options.Latency}, []int{fleet.SupervisorPort}
+	if o.Discovery, err = servers.Discovery(ctx); err != nil {
+		return err
+	}
+	if r.options.Real {
+		o.Real = &servers
+	} else {
+		ports = append(ports, apiPort)
+	}
 	var listeners []net.Listener
-	for _, port := range []int{apiPort, supervisorPort} {
+	for _, port := range ports {
 		listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp4", fmt.Sprintf(":%d", port))
 		if err != nil {
 			return fmt.Errorf("serve workload clusters: %w", err)
 		}
 		listeners = append(listeners, listener)
 	}
-	if r.fleet, err = fleet.New(ctx, r.options.Latency, listeners...); err != nil {
-		return err
-	}
+	r.fleet, err = fleet.New(ctx, o, listeners...)
+	return err
+}
+
+func (r *run) startInfrastructure(ctx context.Context) error {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), clusterv1.AddToScheme(scheme), labv1.AddToScheme(scheme)); err != nil {
 		return err
@@ -160,7 +187,7 @@ func (r *run) startInfrastructure(ctx context.Context) (err error) {
 		return fmt.Errorf("infrastructure provider: %w", err)
 	}
 	r.client = manager.GetClient()
-	r.machines = &infrastructure{client: r.client, fleet: r.fleet}
+	r.machines = &infrastructure{client: r.client, fleet: r.fleet, clientCA: r.program.clientCA}
 	if err := r.machines.setUp(manager); err != nil {
 		return fmt.Errorf("infrastructure provider: %w", err)
 	}

@@ -15,7 +15,7 @@ import (
 // A deletion keeps all processors busy, so its duration would depend on the phase that the
 // other program happens to be in. Quiet phases need no lock.
 var locks = map[Phase]int{
-	Create: syscall.LOCK_SH, Restart: syscall.LOCK_SH, Upgrade: syscall.LOCK_SH,
+	Create: syscall.LOCK_SH, Copy: syscall.LOCK_SH, Restart: syscall.LOCK_SH, Upgrade: syscall.LOCK_SH,
 	UpgradeRest: syscall.LOCK_SH, Reconnect: syscall.LOCK_SH, Delete: syscall.LOCK_EX,
 }
 

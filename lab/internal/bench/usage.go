@@ -33,7 +33,7 @@ type Usage struct {
 	Goroutines float64 `json:"goroutines"`
 	Files      float64 `json:"files"`
 	// Anonymous is Memory without the pages of program files, which Linux can remove from
-	// memory at any time. Heap is the size of the objects in use at the last garbage collection.
+	// memory at any time. Heap is the size of the objects in use after a garbage collection.
 	Anonymous float64 `json:"anonymous"`
 	Heap      float64 `json:"heap"`
 }
@@ -86,7 +86,9 @@ func (r *run) scrape(ctx context.Context) (u Usage, connected int, busy float64,
 	for _, n := range others {
 		u.Workload += float64(n)
 	}
-	u.Anonymous = memoryOf(r.provided, "RssAnon:")
+	for _, p := range r.provided {
+		u.Anonymous += memoryOf(p, "RssAnon:")
+	}
 	return u, connected, busy, nil
 }
 

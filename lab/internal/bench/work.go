@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/await"
+	"github.com/drover-project/drover/lab/internal/metrics"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 )
 
 func (r *run) create(ctx context.Context) error {
-	for i := range r.options.Clusters {
+	for i := range r.options.created() {
 		if err := r.awaitReady(ctx, 0, i, r.program.from, atOnce); err != nil {
 			return err
 		}
@@ -38,20 +39,20 @@ func (r *run) create(ctx context.Context) error {
 			}
 		}
 	}
-	if err := r.awaitReady(ctx, 0, r.options.Clusters, r.program.from, 0); err != nil {
-		return err
-	}
-	return r.awaitWorkers(ctx)
+	return r.awaitAll(ctx, r.options.created())
 }
 
-// awaitWorkers returns when all workers have a Node that is ready.
-func (r *run) awaitWorkers(ctx context.Context) error {
+// awaitAll returns when all servers and workers of a number of clusters are ready.
+func (r *run) awaitAll(ctx context.Context, clusters int) error {
+	if err := r.awaitReady(ctx, 0, clusters, r.program.from, 0); err != nil {
+		return err
+	}
 	return until(ctx, func() (string, error) {
 		list := &clusterv1.MachineDeploymentList{}
-		if err := r.client.List(ctx, list); err != nil {
+		if err := r.client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 			return "", err
 		}
-		missing := r.options.Clusters * r.options.Workers
+		missing := clusters * r.options.Workers
 		for i := range list.Items {
 			missing -= int(ptr.Deref(list.Items[i].Status.ReadyReplicas, 0))
 		}
@@ -86,6 +87,23 @@ func (r *run) awaitIdle(ctx context.Context) error {
 	})
 }
 
+// awaitIdleCore returns when Cluster API is connected to all clusters, and has had an empty queue for some polls.
+func (r *run) awaitIdleCore(ctx context.Context) error {
+	idle := 0
+	return until(ctx, func() (string, error) {
+		m, err := metrics.Read(ctx, nil, fmt.Sprintf("%s:%d", address, coreMetricsPort), time.Minute)
+		connected, queued := int(m.Sum("capi_cluster_cache_connection_up")), m.Sum("workqueue_depth")
+		idle++
+		if connected < r.options.Clusters || queued > 0 {
+			idle = 0
+		}
+		if idle == 3 {
+			return "", err
+		}
+		return fmt.Sprintf("Cluster API is connected to %d clusters, %.0f reconciles are queued", connected, queued), err
+	})
+}
+
 func (r *run) upgrade(ctx context.Context, first, number int) error {
 	r.machines.bootTime.Store(int64(r.options.Boot))
 	for i := first; i < first+number; i++ {
@@ -101,16 +119,31 @@ func (r *run) upgrade(ctx context.Context, first, number int) error {
 	return r.awaitReady(ctx, first, number, r.program.to, 0)
 }
 
-// reach makes the first clusters reachable or unreachable.
-func (r *run) reach(number int, reachable bool) {
-	for i := range number {
-		r.fleet.Reach(clusterName(i), reachable)
+// reach makes the first clusters reachable or unreachable, and returns when all control planes show that.
+func (r *run) reach(ctx context.Context, reachable bool) error {
+	for i := range r.options.Unreachable {
+		if err := r.fleet.Reach(clusterName(i), reachable); err != nil {
+			return err
+		}
 	}
+	return r.awaitControlPlanes(ctx, 0, r.options.Unreachable, 0, func(controlPlane map[string]any) bool { return showsOutage(controlPlane) != reachable })
+}
+
+// showsOutage reports whether the verdict or a condition of a control plane says that the cluster is unreachable.
+func showsOutage(controlPlane map[string]any) bool {
+	cause, _, _ := unstructured.NestedString(controlPlane, "status", "verdict", "cause")
+	field, _, _ := unstructured.NestedFieldNoCopy(controlPlane, "status", "conditions")
+	conditions, _ := field.([]any)
+	return cause == "Unreachable" || slices.ContainsFunc(conditions, func(c any) bool { return c.(map[string]any)["reason"] == "ConnectionDown" })
 }
 
 // awaitReady returns when all servers of the given control planes run a version, except
 // of some control planes.
 func (r *run) awaitReady(ctx context.Context, first, number int, version string, except int) error {
+	return r.awaitControlPlanes(ctx, first, number, except, func(controlPlane map[string]any) bool { return upToDate(controlPlane, version) })
+}
+
+func (r *run) awaitControlPlanes(ctx context.Context, first, number, except int, isDone func(controlPlane map[string]any) bool) error {
 	if number <= except {
 		return nil
 	}
@@ -123,7 +156,7 @@ func (r *run) awaitReady(ctx context.Context, first, number int, version string,
 		}
 		ready := map[string]bool{}
 		for _, item := range list.Items {
-			ready[item.GetName()] = upToDate(item.Object, version)
+			ready[item.GetName()] = isDone(item.Object)
 		}
 		var pending []string
 		for i := first; i < first+number; i++ {
@@ -134,7 +167,7 @@ func (r *run) awaitReady(ctx context.Context, first, number int, version string,
 		if len(pending) <= except {
 			return "", nil
 		}
-		return fmt.Sprintf("%d control planes are not up-to-date, such as %s", len(pending), pending[0]), nil
+		return fmt.Sprintf("%d control planes are not done, such as %s", len(pending), pending[0]), nil
 	})
 }
 

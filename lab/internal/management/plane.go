@@ -25,7 +25,8 @@ const (
 	// Port is the port of a management cluster's API server.
 	Port = 6443
 
-	etcdURL = "http://127.0.0.1:2379"
+	// EtcdURL is the address of etcd inside the site.
+	EtcdURL = "http://127.0.0.1:2379"
 	// etcdStatePort is the port at which etcd reports whether it is ready, also outside of its site.
 	etcdStatePort = 2381
 	// stepTimeout limits each step of the start, which takes a few seconds on an idle computer.
@@ -161,7 +162,7 @@ func (p *Plane) newProgram(name string, env []string, argv ...string) *program {
 func (p *Plane) etcd() *program {
 	return p.kube("etcd",
 		"--name=management", "--data-dir="+p.dir("etcd"),
-		"--listen-client-urls="+etcdURL, "--advertise-client-urls="+etcdURL,
+		"--listen-client-urls="+EtcdURL, "--advertise-client-urls="+EtcdURL,
 		"--listen-peer-urls=http://127.0.0.1:2380", "--initial-advertise-peer-urls=http://127.0.0.1:2380",
 		"--initial-cluster=management=http://127.0.0.1:2380", "--listen-metrics-urls="+p.etcdState(),
 		// The data is deleted with the lab, and must not survive a power failure.
@@ -172,7 +173,7 @@ func (p *Plane) apiServer() *program {
 	certs := p.dir("kube-apiserver")
 	cert, key := filepath.Join(certs, "tls.crt"), filepath.Join(certs, "tls.key")
 	return p.kube("kube-apiserver", append(p.apiServerFlags(),
-		"--etcd-servers="+etcdURL,
+		"--etcd-servers="+EtcdURL,
 		// The API server listens only at this address, because load balancers use the same port at other addresses.
 		"--advertise-address="+p.address(), "--bind-address="+p.address(), fmt.Sprintf("--secure-port=%d", Port),
 		"--tls-cert-file="+cert, "--tls-private-key-file="+key, "--client-ca-file="+p.caFile(),

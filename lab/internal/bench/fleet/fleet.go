@@ -2,7 +2,7 @@
 // control-plane providers.
 //
 // The API server of the clusters is the in-memory one of Cluster API's own load
-// tests. Kubelets, etcd members and RKE2's supervisors are simulated as far as
+// tests, with the discovery of a real one. Kubelets, etcd members and RKE2's supervisors are simulated as far as
 // control-plane providers use them.
 package fleet
 
@@ -16,6 +16,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"path"
 	"strings"
 	"sync"
 	"time"
@@ -29,11 +30,22 @@ import (
 	inmemoryapi "sigs.k8s.io/cluster-api/test/infrastructure/inmemory/pkg/server/api"
 )
 
+// Options configures a Fleet.
+type Options struct {
+	// Latency is added to each round trip.
+	Latency time.Duration
+	// Discovery answers all requests that are not about objects, including health probes.
+	Discovery http.Handler
+	// Real starts a real API server for each cluster, nil for none. Its requests have no latency and are not counted,
+	// and its Machines can't be powered off.
+	Real *APIServers
+}
+
 // Fleet contains the workload clusters. A Fleet is safe for concurrent use.
 type Fleet struct {
+	options Options
 	objects inmemory.Manager
 	api     http.Handler
-	latency time.Duration
 
 	requests requests
 
@@ -45,15 +57,14 @@ type Fleet struct {
 }
 
 // New starts a Fleet without clusters. Each listener must accept connections to all
-// loopback addresses, and serves API servers and supervisors. latency is added to each
-// round trip. The Fleet ends with ctx.
-func New(ctx context.Context, latency time.Duration, listeners ...net.Listener) (*Fleet, error) {
+// loopback addresses, and serves API servers, supervisors and kubelets. The Fleet ends with ctx.
+func New(ctx context.Context, o Options, listeners ...net.Listener) (*Fleet, error) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), apiextensionsv1.AddToScheme(scheme)); err != nil {
 		return nil, err
 	}
 	f := &Fleet{
-		objects: inmemory.NewManager(scheme), latency: latency,
+		objects: inmemory.NewManager(scheme), options: o,
 		clusters: map[string]*cluster{}, machines: map[string]*cluster{}, networks: map[netip.Prefix]*cluster{},
 	}
 	if err := f.objects.Start(ctx); err != nil {
@@ -127,7 +138,11 @@ func (f *Fleet) serve(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/ping":
 		_, _ = io.WriteString(w, "pong")
 	case strings.HasSuffix(r.URL.Path, "/portforward"):
-		f.portForward(w, r)
+		f.portForward(w, r, path.Base(path.Dir(r.URL.Path)))
+	case strings.HasPrefix(r.URL.Path, "/portForward/"): // a real API server asks the kubelet
+		f.portForward(w, r, path.Base(r.URL.Path))
+	case !isAboutObjects(r):
+		f.options.Discovery.ServeHTTP(w, r)
 	default:
 		f.api.ServeHTTP(w, r)
 	}
@@ -154,7 +169,7 @@ func (f *Fleet) Endpoint(name string) netip.Addr {
 
 // Delete removes a cluster. A cluster that does not exist is not an error.
 func (f *Fleet) Delete(name string) {
-	f.Reach(name, true)
+	_ = f.Reach(name, true) // only the begin of an outage can fail
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if c, ok := f.clusters[name]; ok {

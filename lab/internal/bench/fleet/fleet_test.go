@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,7 +32,12 @@ func startCluster(t *testing.T) (*Fleet, *rest.Config) {
 	g := NewWithT(t)
 	listener, err := net.Listen("tcp4", ":0")
 	g.Expect(err).NotTo(HaveOccurred())
-	f, err := New(t.Context(), time.Millisecond, listener)
+	var asked atomic.Int32
+	discovery := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = fmt.Fprintf(w, "%s as %s, reply %d", r.URL.Path, r.Header.Get("Accept"), asked.Add(1))
+	}))
+	t.Cleanup(discovery.Close)
+	f, err := New(t.Context(), Options{Latency: time.Millisecond, Discovery: &repeater{client: discovery.Client(), server: discovery.URL}}, listener)
 	g.Expect(err).NotTo(HaveOccurred())
 	ca := &secret.Certificate{Purpose: secret.ClusterCA, KeyEncryptionAlgorithm: bootstrapv1.EncryptionAlgorithmECDSAP256}
 	g.Expect(ca.Generate()).To(Succeed())
@@ -38,7 +46,7 @@ func startCluster(t *testing.T) (*Fleet, *rest.Config) {
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{clusterv1.MachineControlPlaneLabel: ""}},
 			Spec:       clusterv1.MachineSpec{ClusterName: "c", Version: "v1.36.3+rke2r1"},
 		}
-		_, err := f.Boot(t.Context(), machine, ca.KeyPair, ca.KeyPair)
+		_, err := f.Boot(t.Context(), machine, CAs{Server: ca.KeyPair, Client: ca.KeyPair, Etcd: ca.KeyPair})
 		g.Expect(err).NotTo(HaveOccurred())
 	}
 	return f, &rest.Config{
@@ -87,6 +95,18 @@ func TestRKE2RemovesMembersOnRequest(t *testing.T) {
 	g.Expect(list.Items).To(HaveLen(1))
 }
 
+func TestDiscoveryIsThatOfAnotherServer(t *testing.T) {
+	g := NewWithT(t)
+	_, config := startCluster(t)
+	get := func(path, accept string) ([]byte, error) {
+		return kubernetes.NewForConfigOrDie(config).RESTClient().Get().AbsPath(path).SetHeader("Accept", accept).DoRaw(t.Context())
+	}
+	g.Expect(get("/apis", "a/b")).To(BeEquivalentTo("/apis as a/b, reply 1"))
+	g.Expect(get("/apis", "c/d")).To(BeEquivalentTo("/apis as c/d, reply 2"))
+	g.Expect(get("/", "a/b")).To(BeEquivalentTo("/ as a/b, reply 3"))
+	g.Expect(get("/apis", "a/b")).To(BeEquivalentTo("/apis as a/b, reply 1"))
+}
+
 // KubeadmControlPlane uses SPDY in a WebSocket.
 func TestPortForwardByWebSocket(t *testing.T) {
 	g := NewWithT(t)
@@ -105,12 +125,15 @@ func TestUnreachableClusterDoesNotRespond(t *testing.T) {
 	g := NewWithT(t)
 	f, config := startCluster(t)
 	nodes := kubernetes.NewForConfigOrDie(config).CoreV1().Nodes()
-	f.Reach("c", false)
+	g.Expect(f.Reach("c", false)).To(Succeed())
+	member, err := net.Dial("tcp", fmt.Sprintf("%s:%d", f.Endpoint("c").Next(), etcdPort))
+	g.Expect(err).NotTo(HaveOccurred(), "a refused connection would cost a client no time")
+	g.Expect(member.Close()).To(Succeed())
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	_, err := nodes.List(ctx, metav1.ListOptions{})
+	_, err = nodes.List(ctx, metav1.ListOptions{})
 	g.Expect(err).To(MatchError(context.DeadlineExceeded))
-	f.Reach("c", true)
+	g.Expect(f.Reach("c", true)).To(Succeed())
 	_, err = nodes.List(t.Context(), metav1.ListOptions{})
 	g.Expect(err).NotTo(HaveOccurred())
 }

@@ -23,21 +23,19 @@ import (
 
 // portForward serves a connection to a static pod. KubeadmControlPlane uses SPDY in a
 // WebSocket, Drover uses only a WebSocket.
-func (f *Fleet) portForward(w http.ResponseWriter, r *http.Request) {
+func (f *Fleet) portForward(w http.ResponseWriter, r *http.Request, pod string) {
 	c, err := f.at(r.Host)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusNotFound)
 		return
 	}
-	path := strings.Split(r.URL.Path, "/")
-	pod := path[len(path)-2]
 	if wsstream.IsWebSocketRequestWithTunnelingProtocol(r) {
 		c.tunnel(w, r, pod)
 		return
 	}
 	// The number of the port has no meaning here.
 	port := &runtimeforward.V4Options{Ports: []int32{1}}
-	runtimeforward.ServePortForward(w, r, c, pod, "", port, time.Hour, time.Minute, nil)
+	runtimeforward.ServePortForward(w, r, c, pod, "", port, time.Hour, time.Minute, runtimeforward.SupportedProtocols)
 }
 
 func (c *cluster) tunnel(w http.ResponseWriter, r *http.Request, pod string) {
@@ -69,7 +67,7 @@ func (c *cluster) tunnel(w http.ResponseWriter, r *http.Request, pod string) {
 }
 
 // PortForward implements portforward.PortForwarder. It connects a stream to the
-// program in a static pod: etcd, or the API server, of which clients only read the
+// program in a static pod: etcd, or the API server or a kubelet, of which clients only read the
 // certificate.
 func (c *cluster) PortForward(ctx context.Context, pod, _ string, _ int32, stream io.ReadWriteCloser) error {
 	near, far := net.Pipe()
@@ -77,7 +75,11 @@ func (c *cluster) PortForward(ctx context.Context, pod, _ string, _ int32, strea
 	go func() { _ = inmemoryforward.HTTPStreamTunnel(ctx, stream, far) }()
 	node, isEtcd := strings.CutPrefix(pod, "etcd-")
 	if !isEtcd {
-		return tls.Server(near, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{c.serving}}).HandshakeContext(ctx)
+		serving := c.serving
+		if kubelet, ok := c.kubelets.Load(strings.TrimPrefix(pod, "kube-proxy-")); ok {
+			serving = kubelet.(tls.Certificate)
+		}
+		return tls.Server(near, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{serving}}).HandshakeContext(ctx)
 	}
 	if _, _, err := c.members.on(node); err != nil {
 		return errors.New("connection refused")

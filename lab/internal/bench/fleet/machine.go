@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"net/netip"
 	"strings"
 	"sync"
@@ -32,6 +33,9 @@ const (
 	removedMember = "etcd.rke2.cattle.io/removed-node-name"
 )
 
+// SupervisorPort is the port of RKE2's supervisor. The kubelets use the same port.
+const SupervisorPort = 9345
+
 // isKubeadm reports whether kubeadm, and not RKE2, starts the Node of a Machine.
 func isKubeadm(m *clusterv1.Machine) bool { return m.Spec.Bootstrap.ConfigRef.Kind == "KubeadmConfig" }
 
@@ -44,20 +48,29 @@ type cluster struct {
 	// traffic is locked for writing while the cluster is unreachable.
 	traffic sync.RWMutex
 	cut     bool
+	// silent are the ports of etcd while the cluster is unreachable.
+	silent []net.Listener
+	// real is the client of a real API server, nil for the in-memory one.
+	real client.Client
 
 	serving tls.Certificate
 	etcdTLS *tls.Config
 	members membership
+	// kubelets has the tls.Certificate of each Node.
+	kubelets sync.Map
 
 	mu       sync.Mutex
 	free     netip.Addr
 	machines map[string]netip.Addr
+	servers  []netip.Addr
 }
 
+// CAs are the certificate authorities of a cluster.
+type CAs struct{ Server, Client, Etcd *certs.KeyPair }
+
 // Boot starts the host of a Machine and returns the address. The host becomes a
-// Node with the name of the Machine. server and etcd are the certificate
-// authorities of the cluster. For a host that runs, Boot only returns the address.
-func (f *Fleet) Boot(ctx context.Context, m *clusterv1.Machine, server, etcd *certs.KeyPair) (netip.Addr, error) {
+// Node with the name of the Machine. For a host that runs, Boot only returns the address. A real API server ends with ctx.
+func (f *Fleet) Boot(ctx context.Context, m *clusterv1.Machine, cas CAs) (netip.Addr, error) {
 	name := m.Spec.ClusterName
 	f.Endpoint(name)
 	f.mu.RLock()
@@ -69,7 +82,7 @@ func (f *Fleet) Boot(ctx context.Context, m *clusterv1.Machine, server, etcd *ce
 		return address, nil
 	}
 	if !c.started.Load() {
-		if err := c.certify(server, etcd); err != nil {
+		if err := f.start(ctx, c, cas); err != nil {
 			return netip.Addr{}, fmt.Errorf("start cluster %s: %w", name, err)
 		}
 	}
@@ -78,6 +91,11 @@ func (f *Fleet) Boot(ctx context.Context, m *clusterv1.Machine, server, etcd *ce
 	if !c.network.Contains(c.free) {
 		c.free = c.network.Addr().Next().Next()
 	}
+	kubelet, err := issue(cas.Server, m.Name, address)
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	c.kubelets.Store(m.Name, kubelet)
 	if err := f.register(ctx, c, m, address); err != nil {
 		return netip.Addr{}, fmt.Errorf("register Node %s: %w", m.Name, err)
 	}
@@ -85,18 +103,47 @@ func (f *Fleet) Boot(ctx context.Context, m *clusterv1.Machine, server, etcd *ce
 	f.machines[m.Name] = c
 	f.mu.Unlock()
 	c.machines[m.Name] = address
+	if util.IsControlPlaneMachine(m) {
+		c.servers = append(c.servers, address)
+	}
 	c.started.Store(true)
 	return address, nil
 }
 
-func (c *cluster) certify(server, etcd *certs.KeyPair) (err error) {
+// start starts the API server and etcd of a cluster.
+func (f *Fleet) start(ctx context.Context, c *cluster, cas CAs) (err error) {
 	endpoint := c.network.Addr().Next()
-	if c.serving, err = issue(server, "kube-apiserver", endpoint); err != nil {
+	if c.serving, err = issue(cas.Server, "kube-apiserver", endpoint); err != nil {
 		return err
 	}
-	member, err := issue(etcd, "etcd", endpoint)
+	member, err := issue(cas.Etcd, "etcd", endpoint)
 	c.etcdTLS = &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{member}, NextProtos: []string{"h2"}}
+	if err != nil || f.options.Real == nil || c.real != nil {
+		return err
+	}
+	config, err := f.options.Real.start(ctx, endpoint, c.serving, cas.Client.Cert)
+	if err != nil {
+		return err
+	}
+	c.real, err = client.New(config, client.Options{})
 	return err
+}
+
+// create creates an object with its status.
+func (f *Fleet) create(ctx context.Context, c *cluster, object client.Object) error {
+	if c.real == nil {
+		object.SetUID(uuid.NewUUID())
+		return f.objects.GetResourceGroup(c.name).GetClient().Create(ctx, object)
+	}
+	created := object.DeepCopyObject().(client.Object)
+	if err := c.real.Create(ctx, created); err != nil {
+		return err
+	}
+	if pod, ok := object.(*corev1.Pod); ok {
+		created.(*corev1.Pod).Status = pod.Status
+		return c.real.Status().Update(ctx, created)
+	}
+	return nil
 }
 
 func (f *Fleet) register(ctx context.Context, c *cluster, m *clusterv1.Machine, address netip.Addr) error {
@@ -110,8 +157,7 @@ func (f *Fleet) register(ctx context.Context, c *cluster, m *clusterv1.Machine, 
 		})
 	}
 	for _, object := range objects {
-		object.SetUID(uuid.NewUUID())
-		if err := f.objects.GetResourceGroup(c.name).GetClient().Create(ctx, object); err != nil && !apierrors.IsAlreadyExists(err) {
+		if err := f.create(ctx, c, object); err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
 		}
 	}
@@ -133,8 +179,9 @@ func node(m *clusterv1.Machine, address netip.Addr) *corev1.Node {
 		ObjectMeta: metav1.ObjectMeta{Name: m.Name, Labels: map[string]string{corev1.LabelHostname: m.Name}, Annotations: map[string]string{}},
 		Spec:       corev1.NodeSpec{ProviderID: ProviderID(m.Name)},
 		Status: corev1.NodeStatus{
-			NodeInfo:  corev1.NodeSystemInfo{KubeletVersion: m.Spec.Version},
-			Addresses: []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: address.String()}},
+			DaemonEndpoints: corev1.NodeDaemonEndpoints{KubeletEndpoint: corev1.DaemonEndpoint{Port: SupervisorPort}},
+			NodeInfo:        corev1.NodeSystemInfo{KubeletVersion: m.Spec.Version},
+			Addresses:       []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: address.String()}},
 			Conditions: []corev1.NodeCondition{
 				{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()},
 				{Type: corev1.NodeMemoryPressure, Status: corev1.ConditionFalse, LastTransitionTime: metav1.Now()},

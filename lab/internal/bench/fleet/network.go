@@ -2,26 +2,45 @@ package fleet
 
 import (
 	"bytes"
+	"fmt"
 	"net"
+	"net/netip"
 	"sync"
 	"time"
 )
 
-// Reach makes a cluster reachable or unreachable. An unreachable cluster accepts
-// connections, and neither reads nor sends data.
-func (f *Fleet) Reach(name string, reachable bool) {
+// etcdPort is the port at which etcd serves clients.
+const etcdPort = 2379
+
+// Reach makes a cluster reachable or unreachable. An unreachable cluster accepts connections, also at the port of etcd,
+// and neither reads nor sends data. A client therefore waits until its timeout, as it does if a network is down.
+func (f *Fleet) Reach(name string, reachable bool) error {
 	f.mu.RLock()
 	c, ok := f.clusters[name]
 	f.mu.RUnlock()
 	if !ok || c.cut == !reachable {
-		return
+		return nil
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	c.cut = !reachable
-	if c.cut {
-		c.traffic.Lock()
-	} else {
+	if reachable {
 		c.traffic.Unlock()
+		for _, listener := range c.silent {
+			_ = listener.Close()
+		}
+		c.silent = nil
+		return nil
 	}
+	c.traffic.Lock()
+	for _, address := range c.servers {
+		listener, err := net.ListenTCP("tcp4", net.TCPAddrFromAddrPort(netip.AddrPortFrom(address, etcdPort)))
+		if err != nil {
+			return fmt.Errorf("make cluster %s unreachable: %w", name, err)
+		}
+		c.silent = append(c.silent, listener)
+	}
+	return nil
 }
 
 // gate closes connections to clusters without a server, and stops the traffic of
@@ -39,7 +58,7 @@ func (g gate) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		if c, err := g.fleet.at(conn.LocalAddr().String()); err == nil && c.started.Load() {
-			return withLatency(gated{conn, &c.traffic}, g.fleet.latency), nil
+			return withLatency(gated{conn, &c.traffic}, g.fleet.options.Latency), nil
 		}
 		_ = conn.Close()
 	}

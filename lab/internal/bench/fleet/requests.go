@@ -47,6 +47,11 @@ func (c *requests) count(r *http.Request) {
 
 var paths = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
 
+func isAboutObjects(r *http.Request) bool {
+	info, err := paths.NewRequestInfo(r)
+	return err == nil && info.IsResourceRequest
+}
+
 func kindOf(r *http.Request) string {
 	info, err := paths.NewRequestInfo(r)
 	switch {

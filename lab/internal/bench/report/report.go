@@ -34,25 +34,17 @@ var pageTemplate = template.Must(template.New(pageFile).Funcs(template.FuncMap{
 	"number": number, "count": count, "memory": memory, "millicores": millicores,
 }).Parse(pageText))
 
-// Data contains all measurements and the computer on which they were made.
+// Data contains all measurements.
 type Data struct {
-	Computer bench.Computer `json:"computer"`
-	Results  []bench.Result `json:"results"`
+	Results []bench.Result `json:"results"`
 }
 
 // Add adds results to the data in a folder, in place of older results with the
-// same program and size, and writes the page again. Results from another computer
-// are removed. Without results, Add only writes the page again.
-func Add(folder string, computer bench.Computer, results ...bench.Result) error {
+// same program and size, and writes the page again. Without results, Add only writes the page again.
+func Add(folder string, results ...bench.Result) error {
 	data, err := read(folder)
 	if err != nil {
 		return err
-	}
-	if len(results) > 0 {
-		if data.Computer.Hardware != computer.Hardware {
-			data.Results = nil
-		}
-		data.Computer = computer
 	}
 	for _, r := range results {
 		data.Results = slices.DeleteFunc(data.Results, func(old bench.Result) bool { return order(old, r) == 0 })
@@ -110,7 +102,15 @@ func read(folder string) (Data, error) {
 }
 
 func size(a, b bench.Result) int {
-	return cmp.Or(cmp.Compare(a.Workers, b.Workers), cmp.Compare(a.Clusters, b.Clusters), cmp.Compare(a.Latency, b.Latency))
+	return cmp.Or(cmp.Compare(a.Workers, b.Workers), cmp.Compare(a.Clusters, b.Clusters), cmp.Compare(a.Latency, b.Latency), cmp.Compare(servers(a), servers(b)))
+}
+
+// servers returns the number of real API servers of workload clusters.
+func servers(r bench.Result) int {
+	if r.Real {
+		return r.Clusters
+	}
+	return 0
 }
 
 func order(a, b bench.Result) int { return cmp.Or(size(a, b), cmp.Compare(a.Program, b.Program)) }

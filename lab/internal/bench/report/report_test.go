@@ -14,16 +14,15 @@ import (
 
 func result(program string, clusters int, memory float64) bench.Result {
 	return bench.Result{
-		Options: bench.Options{Program: program, Clusters: clusters}, Peak: 2 * memory,
+		Options: bench.Options{Program: program, Clusters: clusters}, Peaks: [2]float64{memory, 2 * memory},
 		Phases: map[bench.Phase]bench.Usage{bench.Rest: {CPU: 1, Anonymous: memory}},
 	}
 }
 
 func TestNewResultsReplaceOldOnes(t *testing.T) {
 	g, folder := NewWithT(t), t.TempDir()
-	computer := bench.Computer{Hardware: "2 cores"}
 	for _, r := range []bench.Result{result("drover", 50, 900e6), result("kcp", 50, 400e6), result("drover", 50, 100e6), result("drover", 200, 300e6)} {
-		g.Expect(Add(folder, computer, r)).To(Succeed())
+		g.Expect(Add(folder, r)).To(Succeed())
 	}
 	data, err := read(folder)
 	g.Expect(err).NotTo(HaveOccurred())
@@ -31,10 +30,6 @@ func TestNewResultsReplaceOldOnes(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(folder, "performance.md"))
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(string(page)).To(ContainSubstring("| Idle | memory (MB) | 100 | 400 | 0.25 |"))
-	g.Expect(Add(folder, bench.Computer{Hardware: "4 cores"}, result("drover", 50, 1))).To(Succeed())
-	data, err = read(folder)
-	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(data.Results).To(HaveLen(1), "results of another computer are removed")
 }
 
 // The page in docs is the one that the current templates make of the data.

@@ -87,7 +87,7 @@ func (r Run) Busy() bool { return r.Drover.Load > 1 }
 func (r Run) Rest() bench.Usage { return r.Drover.Phases[bench.Rest] }
 
 // MemoryLimit returns Drover's maximum memory and a quarter more, in MiB, rounded up to a multiple of 64.
-func (r Run) MemoryLimit() int { return int(math.Ceil(r.Drover.Peak*1.25/(64<<20))) * 64 }
+func (r Run) MemoryLimit() int { return int(math.Ceil(r.Drover.Peaks[1]*1.25/(64<<20))) * 64 }
 
 // Row is one figure of both programs.
 type Row struct {
