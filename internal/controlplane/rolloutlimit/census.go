@@ -2,6 +2,7 @@ package rolloutlimit
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -19,8 +20,10 @@ import (
 // census contains the control planes of one fleet, in all shards.
 type census struct {
 	name string
-	// waiting are those of all that wait without an offer, and occupying those whose slot may last.
-	all, waiting, occupying []*controlplanev1.RKE2ControlPlane
+	// waiting are those of all that wait without an offer.
+	all, waiting []*listed
+	// occupying are those whose slot may last.
+	occupying []*controlplanev1.RKE2ControlPlane
 	// used is the number of slots that are not free.
 	limit, used int
 	// behindBarrier are the orders of the control planes that use a slot and wait for an earlier wave.
@@ -48,44 +51,56 @@ func (c *census) free(order int64) int {
 	return n
 }
 
-// count sorts the control planes into fleets, and forgets those that are deleted. The result are the control planes to
+// count sorts the control planes into fleets, and forgets those that are deleted. wake are the control planes to
 // reconcile.
-func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, owners clusters, now time.Time) (wake []client.ObjectKey) {
-	before := q.fleets
-	q.fleets = map[string]*census{}
+func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, owners clusters, now time.Time) (fleets map[string]*census, wake []client.ObjectKey) {
+	fleets = map[string]*census{}
 	namespaces, wake := q.locate(all)
-	current := make(map[types.UID]*entry, len(all))
 	for i := range all {
-		cp := &all[i]
+		cp, at := &all[i], namespaces[all[i].Namespace]
 		if !cp.DeletionTimestamp.IsZero() || desired.IsUnlimited(cp) || q.hasNoManager(cp) {
 			continue
 		}
-		e, at := q.entry(cp), namespaces[cp.Namespace]
-		current[cp.UID] = e
-		e.join(at.fleet)
-		if why, counts := owners.check(cp, e, now); !counts {
-			e.withdraw()
-			wake = append(wake, q.exclude(cp, why)...)
-			continue
-		}
-		c := q.fleets[at.fleet]
-		if c == nil {
-			c = &census{name: at.fleet, limit: q.Limit, complete: true, shards: map[string]*shard{}}
-			q.fleets[at.fleet] = c
-		}
-		c.unreadable = cmp.Or(c.unreadable, at.err)
-		if !q.covers(cp) {
-			q.follow(cp, c.shardOf(cp, before[at.fleet]), owners.isPaused(cp), now)
-		}
-		c.add(cp, e, now)
+		q.locked(func() {
+			l := &listed{cp: cp, e: q.entryOfListed(cp)}
+			l.e.join(at.fleet)
+			if why, counts := owners.check(cp, l.e, now); !counts {
+				l.e.withdraw()
+				wake = append(wake, q.exclude(l, why)...)
+				return
+			}
+			c := fleets[at.fleet]
+			if c == nil {
+				c = &census{name: at.fleet, limit: q.Limit, complete: true, shards: map[string]*shard{}}
+				fleets[at.fleet] = c
+			}
+			c.unreadable = cmp.Or(c.unreadable, at.err)
+			if !q.covers(cp) {
+				q.follow(l, c.shardOf(cp, q.fleets[at.fleet]), owners.isPaused(cp), now)
+			}
+			c.add(l, now)
+		})
 	}
-	q.entries = current
-	return wake
+	q.locked(func() {
+		q.fleets = fleets
+		maps.DeleteFunc(q.entries, func(_ types.UID, e *entry) bool { return e.round != q.round })
+	})
+	return fleets, wake
+}
+
+// entryOfListed returns the entry of a control plane. If a reconcile has seen another shard since the round began, the
+// list may be older, and must not replace the entry.
+func (q *Queue) entryOfListed(cp *controlplanev1.RKE2ControlPlane) *entry {
+	if e := q.entries[cp.UID]; e != nil && e.round == q.round && e.shard != q.shardName(cp) {
+		return &entry{shard: q.shardName(cp), claim: e.claim, offered: e.offered}
+	}
+	return q.entry(cp)
 }
 
 // add counts a control plane, and forgets an expired offer.
-func (c *census) add(cp *controlplanev1.RKE2ControlPlane, e *entry, now time.Time) {
-	c.all = append(c.all, cp)
+func (c *census) add(l *listed, now time.Time) {
+	cp, e := l.cp, l.e
+	c.all = append(c.all, l)
 	c.complete = c.complete && e.generation >= cp.Generation
 	if order, err := resourceversion.CompareResourceVersion(cp.ResourceVersion, e.claim); err == nil && order > 0 {
 		e.claim = ""
@@ -105,7 +120,7 @@ func (c *census) add(cp *controlplanev1.RKE2ControlPlane, e *entry, now time.Tim
 			c.behindBarrier = append(c.behindBarrier, desired.Order(cp))
 		}
 	case e.use == Waiting:
-		c.waiting = append(c.waiting, cp)
+		c.waiting = append(c.waiting, l)
 	}
 }
 
@@ -114,10 +129,10 @@ func (q *Queue) serve(c *census, now time.Time) (wake []client.ObjectKey) {
 	if c.unreadable != nil {
 		return q.suspend(c, now)
 	}
-	for _, cp := range c.all {
-		q.entry(cp).unreadableSince = time.Time{}
-		wake = append(wake, q.exclude(cp, model.Exclusion{})...)
-	}
+	q.each(c.all, func(l *listed) {
+		l.e.unreadableSince = time.Time{}
+		wake = append(wake, q.exclude(l, model.Exclusion{})...)
+	})
 	if q.Soak > 0 {
 		wake = append(wake, q.judge(c, now)...)
 		wake = append(wake, q.converse(c, now)...)
@@ -127,15 +142,13 @@ func (q *Queue) serve(c *census, now time.Time) (wake []client.ObjectKey) {
 
 // assign offers the free slots of a fleet. All shards compute the same order, and each offers only to its own control planes.
 func (q *Queue) assign(c *census, now time.Time) (wake []client.ObjectKey) {
-	isQuiet := c.complete && !slices.ContainsFunc(c.all, func(cp *controlplanev1.RKE2ControlPlane) bool {
-		return now.Sub(q.entry(cp).since) < quiet
-	})
-	slices.SortFunc(c.waiting, q.compare)
-	for _, cp := range c.waiting {
-		e := q.entry(cp)
-		if c.free(desired.Order(cp)) <= 0 || !q.keepsTurn(c, cp) {
+	isQuiet := c.complete
+	q.each(c.all, func(l *listed) { isQuiet = isQuiet && now.Sub(l.e.since) >= quiet })
+	q.each(q.inOrder(c.waiting), func(l *listed) {
+		cp, e := l.cp, l.e
+		if e.use != Waiting || c.free(desired.Order(cp)) <= 0 || !q.keepsTurn(c, l) {
 			e.other.turnSince = time.Time{}
-			continue
+			return
 		}
 		c.used++
 		isDue := q.Limit == 0 || isQuiet || now.Sub(e.since) >= patience
@@ -143,18 +156,18 @@ func (q *Queue) assign(c *census, now time.Time) (wake []client.ObjectKey) {
 		case !isDue:
 		case !q.covers(cp):
 			c.shards[e.shard].await(&e.other, now)
-		case q.Soak == 0 || e.mayBegin(cp):
+		case q.Soak == 0 || (l.isJudged() && e.mayBegin(cp)):
 			e.offered = now
 			e.admitted = e.change
 			wake = append(wake, client.ObjectKeyFromObject(cp))
 		}
-	}
+	})
 	return wake
 }
 
 // keepsTurn reports whether a free slot is for a control plane that waits, and not for the next one.
-func (q *Queue) keepsTurn(c *census, cp *controlplanev1.RKE2ControlPlane) bool {
-	e := q.entry(cp)
+func (q *Queue) keepsTurn(c *census, l *listed) bool {
+	cp, e := l.cp, l.e
 	if !q.covers(cp) {
 		return !c.shards[e.shard].hasMissedTurn
 	}
@@ -163,24 +176,35 @@ func (q *Queue) keepsTurn(c *census, cp *controlplanev1.RKE2ControlPlane) bool {
 	return q.Soak == 0 || e.mayBegin(cp) || isExpected
 }
 
-// compare orders the queue. Within one order, a cluster whose servers differ from each other comes first.
-func (q *Queue) compare(a, b *controlplanev1.RKE2ControlPlane) int {
-	rank := func(cp *controlplanev1.RKE2ControlPlane) int {
-		if isHalfDone(cp) {
-			return 0
+// inOrder returns the sorted queue. Within one order, a cluster whose servers differ from each other comes first.
+func (q *Queue) inOrder(waiting []*listed) []*listed {
+	type ticket struct {
+		*listed
+		order, rank int64
+		since       time.Time
+	}
+	tickets := make([]ticket, 0, len(waiting))
+	q.each(waiting, func(l *listed) {
+		t := ticket{listed: l, order: desired.Order(l.cp), rank: 1, since: cmp.Or(pendingSince(l.cp), l.e.since)}
+		if isHalfDone(l.cp) {
+			t.rank = 0
 		}
-		return 1
+		tickets = append(tickets, t)
+	})
+	slices.SortFunc(tickets, func(a, b ticket) int {
+		return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(a.rank, b.rank), a.since.Compare(b.since),
+			cmp.Compare(a.cp.Namespace, b.cp.Namespace), cmp.Compare(a.cp.Name, b.cp.Name))
+	})
+	out := make([]*listed, len(tickets))
+	for i, t := range tickets {
+		out[i] = t.listed
 	}
-	since := func(cp *controlplanev1.RKE2ControlPlane) time.Time {
-		return cmp.Or(pendingSince(cp), q.entry(cp).since)
-	}
-	return cmp.Or(cmp.Compare(desired.Order(a), desired.Order(b)), cmp.Compare(rank(a), rank(b)), since(a).Compare(since(b)),
-		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	return out
 }
 
 // exclude records why a control plane can't be in the queue, and returns the control plane if its status has to change.
-func (q *Queue) exclude(cp *controlplanev1.RKE2ControlPlane, why model.Exclusion) []client.ObjectKey {
-	e := q.entry(cp)
+func (q *Queue) exclude(l *listed, why model.Exclusion) []client.ObjectKey {
+	cp, e := l.cp, l.e
 	isNews := e.excluded != why
 	e.excluded = why
 	if isNews && q.covers(cp) && e.use == Waiting {

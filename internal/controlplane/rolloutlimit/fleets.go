@@ -43,15 +43,15 @@ func (q *Queue) Fleet(cp *controlplanev1.RKE2ControlPlane) string {
 
 // locate returns the fleet of each Namespace with a control plane, and the control planes whose status may describe
 // other fleets than those.
-func (q *Queue) locate(all []controlplanev1.RKE2ControlPlane) (_ map[string]location, wake []client.ObjectKey) {
+func (q *Queue) locate(all []controlplanev1.RKE2ControlPlane) (namespaces map[string]location, wake []client.ObjectKey) {
 	if q.FleetOf == nil {
 		return nil, nil
 	}
 	before, regrouped := q.namespaces, map[string]bool{}
-	q.namespaces = map[string]location{}
+	namespaces = map[string]location{}
 	for i := range all {
 		cp := &all[i]
-		if _, isDone := q.namespaces[cp.Namespace]; isDone {
+		if _, isDone := namespaces[cp.Namespace]; isDone {
 			continue
 		}
 		last, wasKnown := before[cp.Namespace]
@@ -62,17 +62,18 @@ func (q *Queue) locate(all []controlplanev1.RKE2ControlPlane) (_ map[string]loca
 			regrouped[last.fleet] = true
 			regrouped[name] = true
 		}
-		q.namespaces[cp.Namespace] = location{fleet: name, err: err}
+		namespaces[cp.Namespace] = location{fleet: name, err: err}
 	}
 	for i := range all {
 		cp := &all[i]
-		at := q.namespaces[cp.Namespace]
+		at := namespaces[cp.Namespace]
 		isNews := at.err == nil && before[cp.Namespace] != at && cp.Status.Fleet != at.fleet
 		if q.covers(cp) && (isNews || regrouped[at.fleet]) {
 			wake = append(wake, client.ObjectKeyFromObject(cp))
 		}
 	}
-	return q.namespaces, wake
+	q.locked(func() { q.namespaces = namespaces })
+	return namespaces, wake
 }
 
 // join puts a control plane into a fleet. An offer is for one fleet, but a slot that is taken comes along.
@@ -92,16 +93,16 @@ func (q *Queue) isInItsFleet(cp *controlplanev1.RKE2ControlPlane) bool {
 
 // suspend closes all gates of a fleet with a Namespace that can't be read: that Namespace may have a canary or a slot.
 func (q *Queue) suspend(c *census, now time.Time) (wake []client.ObjectKey) {
-	for _, cp := range c.all {
-		e := q.entry(cp)
+	q.each(c.all, func(l *listed) {
+		cp, e := l.cp, l.e
 		e.withdraw()
 		e.unreadableSince = cmp.Or(e.unreadableSince, now)
-		wake = append(wake, q.exclude(cp, model.Exclusion{
+		wake = append(wake, q.exclude(l, model.Exclusion{
 			Kind: "Namespace", Name: cp.Namespace, NeedsOperator: now.Sub(e.unreadableSince) >= patience,
 			Message: fmt.Sprintf("the rollout waits because Drover can't tell which control planes are in its fleet: %v", c.unreadable),
 			Unblock: "let the manager list and watch Namespaces, or start the manager without --fleet-label",
 		})...)
-	}
+	})
 	return wake
 }
 

@@ -46,15 +46,15 @@ func (all questions) concern(e *entry) bool {
 // stands for all control planes that wait for the same, so the number of writes does not grow with them.
 func (q *Queue) converse(c *census, now time.Time) (wake []client.ObjectKey) {
 	own, others := q.questionsOf(c)
-	for _, cp := range c.all {
-		e := q.entry(cp)
+	q.each(c.all, func(l *listed) {
+		cp, e := l.cp, l.e
 		if !q.covers(cp) {
 			if own.concern(e) && !e.Passed {
 				e.other.askedSince = cmp.Or(e.other.askedSince, now)
 			} else if !e.IsSilent {
 				e.other.askedSince = time.Time{}
 			}
-			continue
+			return
 		}
 		asks := questionOf(e)
 		if own[asks] != e {
@@ -67,7 +67,7 @@ func (q *Queue) converse(c *census, now time.Time) (wake []client.ObjectKey) {
 			e.mustReport = true
 			wake = append(wake, client.ObjectKeyFromObject(cp))
 		}
-	}
+	})
 	return wake
 }
 
@@ -89,21 +89,23 @@ func questionOf(e *entry) string {
 func (q *Queue) questionsOf(c *census) (own, others questions) {
 	own, others = questions{}, questions{}
 	firstOfOthers := int64(math.MaxInt64)
-	for _, cp := range c.all {
-		e := q.entry(cp)
-		if q.covers(cp) {
+	q.each(c.all, func(l *listed) {
+		e := l.e
+		if q.covers(l.cp) {
 			own.add(questionOf(e), e)
-			continue
+			return
 		}
 		firstOfOthers = min(firstOfOthers, e.Wave)
 		if e.other.isNew {
 			others.add(e.Asks, e)
 		}
 		e.other.isNew = false
-	}
-	if asker := own[wave.Everyone]; asker != nil && asker.Wave <= firstOfOthers {
-		delete(own, wave.Everyone)
-	}
+	})
+	q.locked(func() {
+		if asker := own[wave.Everyone]; asker != nil && asker.Wave <= firstOfOthers {
+			delete(own, wave.Everyone)
+		}
+	})
 	return own, others
 }
 

@@ -10,16 +10,11 @@ package rolloutlimit
 
 import (
 	"context"
-	"fmt"
-	"maps"
-	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -74,6 +69,7 @@ type Queue struct {
 	// Now is the clock.
 	Now func() time.Time
 
+	// mu is held for the work on one control plane, and never for a whole round: each reconcile needs mu.
 	mu      sync.Mutex
 	entries map[types.UID]*entry
 	// fleets and namespaces are those of the last count.
@@ -82,9 +78,13 @@ type Queue struct {
 	// judged is when the fleets were last counted, and changed is true if a control plane was reconciled since.
 	judged  time.Time
 	changed bool
+	// round counts the rounds that have begun.
+	round int64
 }
 
 type entry struct {
+	// round is the last round in which the entry was used, and samples counts the changes of the member by reconciles.
+	round, samples int64
 	// generation is the spec for which use holds.
 	generation int64
 	use        Use
@@ -137,14 +137,20 @@ func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
 	if q.entries == nil {
 		q.entries = map[types.UID]*entry{}
 	}
-	shard := ""
-	if q.WatchFilter != "" {
-		shard = cp.Labels[clusterv1.WatchLabel]
+	e := q.entries[cp.UID]
+	if e == nil || e.shard != q.shardName(cp) {
+		e = &entry{shard: q.shardName(cp)}
+		q.entries[cp.UID] = e
 	}
-	if e := q.entries[cp.UID]; e == nil || e.shard != shard {
-		q.entries[cp.UID] = &entry{shard: shard}
+	e.round = q.round
+	return e
+}
+
+func (q *Queue) shardName(cp *controlplanev1.RKE2ControlPlane) string {
+	if q.WatchFilter == "" {
+		return ""
 	}
-	return q.entries[cp.UID]
+	return cp.Labels[clusterv1.WatchLabel]
 }
 
 // SlotState returns whether a control plane that needs a slot is queued, has an offer, or has taken the slot.
@@ -176,63 +182,4 @@ func (q *Queue) Claim(cp *controlplanev1.RKE2ControlPlane) bool {
 	}
 	q.entry(cp).claim = cp.ResourceVersion
 	return true
-}
-
-// Start offers slots until the context ends. Only the leader of several managers runs Start.
-func (q *Queue) Start(ctx context.Context) error {
-	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if err := q.Offer(ctx); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "Failed to offer rollout slots")
-		}
-	}, interval)
-	return nil
-}
-
-// Offer gives each free slot to the next control plane in the queue.
-func (q *Queue) Offer(ctx context.Context) error {
-	offers, err := q.offer(ctx)
-	for _, key := range offers {
-		q.Wake(ctx, key)
-	}
-	return err
-}
-
-// offer returns the control planes to reconcile.
-func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	now := q.Now()
-	if !q.isDue(now) {
-		return nil, nil
-	}
-	list := &controlplanev1.RKE2ControlPlaneList{}
-	if err := q.Cache.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("failed to list the control planes: %w", err)
-	}
-	owners, err := q.listClusters(ctx)
-	if err != nil {
-		return nil, err
-	}
-	wake, occupied := q.count(list.Items, owners, now), map[client.ObjectKey]bool{}
-	for _, name := range slices.Sorted(maps.Keys(q.fleets)) {
-		c := q.fleets[name]
-		wake = append(wake, q.serve(c, now)...)
-		for _, cp := range c.occupying {
-			occupied[client.ObjectKeyFromObject(cp)] = true
-		}
-		*c = census{shards: c.shards} // the next census needs nothing else
-	}
-	q.judged = now
-	q.changed = false
-	if q.Occupied != nil {
-		q.Occupied(occupied)
-	}
-	return wake, nil
-}
-
-func (q *Queue) isDue(now time.Time) bool {
-	if q.changed || now.Sub(q.judged) >= waveInterval {
-		return true
-	}
-	return q.Soak == 0 && slices.ContainsFunc(slices.Collect(maps.Values(q.entries)), func(e *entry) bool { return e.use == Waiting })
 }

@@ -27,7 +27,7 @@ type fleet struct {
 	planes map[string]*plane
 }
 
-func newFleet(t *testing.T, limit int) *fleet {
+func newFleet(t testing.TB, limit int) *fleet {
 	t.Helper()
 	f := &fleet{g: NewWithT(t), ctx: t.Context(), now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), planes: map[string]*plane{}}
 	f.restart(limit)

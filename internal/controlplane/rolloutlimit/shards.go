@@ -62,8 +62,8 @@ func (c *census) shardOf(cp *controlplanev1.RKE2ControlPlane, before *census) *s
 }
 
 // follow updates the entry of a control plane of another shard from its status, as the reconciles do for the own ones.
-func (q *Queue) follow(cp *controlplanev1.RKE2ControlPlane, s *shard, isPaused bool, now time.Time) {
-	e := q.entry(cp)
+func (q *Queue) follow(l *listed, s *shard, isPaused bool, now time.Time) {
+	cp, e := l.cp, l.e
 	e.Paused = isPaused
 	e.generation = cp.Status.ObservedGeneration
 	if isPaused {
@@ -84,7 +84,7 @@ func (q *Queue) follow(cp *controlplanev1.RKE2ControlPlane, s *shard, isPaused b
 	e.use = use
 	e.other.hasSlot = desired.HasSlot(cp)
 	if q.Soak > 0 {
-		q.readReport(cp, s, now.UTC())
+		q.readReport(l, s, now.UTC())
 	}
 }
 
@@ -100,8 +100,9 @@ func (s *shard) await(o *other, now time.Time) {
 }
 
 // readReport parses status.wave if it has changed. A report that can't be read, or is of another shard, counts as none.
-func (q *Queue) readReport(cp *controlplanev1.RKE2ControlPlane, s *shard, now time.Time) {
-	e, status := q.entry(cp), ptr.Deref(cp.Status.Wave, controlplanev1.WaveStatus{})
+func (q *Queue) readReport(l *listed, s *shard, now time.Time) {
+	cp, e := l.cp, l.e
+	status := ptr.Deref(cp.Status.Wave, controlplanev1.WaveStatus{})
 	o := &e.other
 	if !o.isRead || status.Record != o.status.Record {
 		o.record = storedRecord(cp, now)

@@ -69,7 +69,7 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 	seen, change := sample(s, o), ChangeOf(cp)
 	q.mu.Lock()
 	seen.At = q.Now().UTC()
-	e := q.loaded(cp, seen.At)
+	e := q.sampled(cp, seen.At)
 	spec := recordedSettings(s, &e.Record)
 	if e.Record.Revision == 0 {
 		e.Record = firstRecord(cp, spec, seen, e.Record.GapAt)
@@ -92,6 +92,7 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	e.samples++
 	e.recorded = cp.Generation
 	e.change = change
 	q.changed = true
@@ -180,7 +181,7 @@ func (q *Queue) Pause(s *scope.Scope) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	now := q.Now().UTC()
-	e := q.loaded(cp, now)
+	e := q.sampled(cp, now)
 	if e.Record.Revision > 0 {
 		e.seeGeneration(cp.Generation, now)
 		e.SeePaused(recordedSettings(s, &e.Record), now)
@@ -190,14 +191,20 @@ func (q *Queue) Pause(s *scope.Scope) {
 	e.member = member{Member: e.Member, harmless: e.harmless}
 }
 
-// loaded returns the entry of a control plane with its Record. Only this manager writes Records, so the memory is never behind.
-func (q *Queue) loaded(cp *controlplanev1.RKE2ControlPlane, now time.Time) *entry {
+// sampled returns the entry of a control plane, whose member a reconcile is about to change.
+func (q *Queue) sampled(cp *controlplanev1.RKE2ControlPlane, now time.Time) *entry {
 	e := q.entry(cp)
+	e.samples++
+	e.load(cp, now)
+	return e
+}
+
+// load reads the Record, once. Only this manager writes Records, so the memory is never behind.
+func (e *entry) load(cp *controlplanev1.RKE2ControlPlane, now time.Time) {
 	if e.Record.Revision == 0 {
 		e.Record = storedRecord(cp, now)
 	}
 	e.identify(cp)
-	return e
 }
 
 // identify sets what the Member takes from the object.
@@ -265,46 +272,51 @@ func (q *Queue) barrier() wave.Barrier {
 
 // judge asks the barrier about a fleet, and returns the control planes whose last observation no longer matches.
 func (q *Queue) judge(c *census, now time.Time) []client.ObjectKey {
-	members, planes := make([]wave.Member, 0, len(c.all)), make([]*controlplanev1.RKE2ControlPlane, 0, len(c.all))
-	for _, cp := range c.all {
-		e := q.entry(cp)
+	members, planes := make([]wave.Member, 0, len(c.all)), make([]*listed, 0, len(c.all))
+	q.each(c.all, func(l *listed) {
+		cp, e := l.cp, l.e
+		l.judged = e.samples
 		if q.covers(cp) {
-			q.loaded(cp, now.UTC())
+			e.load(cp, now.UTC())
 			e.Current = e.recorded >= cp.Generation
 			e.Ready = desired.HasSlot(cp) || (e.use == Waiting && c.free(e.Wave) > 0)
 		} else {
 			c.shards[e.shard].see(cp, e, now)
 		}
 		if isUnborn := e.Record.Revision == 0 && !scope.Initialized(cp); !e.hasNoCluster && !isUnborn {
-			m := e.Member
+			m := e.Member // its maps are never changed
 			m.Record.Wait = q.inFleet(m.Record.Wait, c.name)
 			members = append(members, m)
-			planes = append(planes, cp)
+			planes = append(planes, l)
 		}
-	}
+	})
 	var outdated []client.ObjectKey
 	for i, result := range q.barrier().Judge(members, now.UTC()) {
-		cp := planes[i]
-		e := q.entry(cp)
-		if !q.covers(cp) {
-			e.result = result
-			continue
-		}
-		// Other shards see from the status that a control plane has entered the queue, and need the quiet time for that.
-		enters := len(c.shards) > 0 && e.result.Hold.Blocks() && !result.Hold.Blocks()
-		if enters {
-			e.since = now
-		}
-		if q.apply(cp, result, now) || enters {
-			outdated = append(outdated, client.ObjectKeyFromObject(cp))
-		}
+		l := planes[i]
+		q.locked(func() {
+			if !q.covers(l.cp) {
+				l.e.result = result
+				return
+			}
+			if !l.isJudged() {
+				return
+			}
+			// Other shards see from the status that a control plane has entered the queue, and need the quiet time for that.
+			enters := len(c.shards) > 0 && l.e.result.Hold.Blocks() && !result.Hold.Blocks()
+			if enters {
+				l.e.since = now
+			}
+			if q.apply(l, result, now) || enters {
+				outdated = append(outdated, client.ObjectKeyFromObject(l.cp))
+			}
+		})
 	}
 	return outdated
 }
 
 // apply stores a Result, and reports whether the control plane has to be observed.
-func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, result wave.Result, now time.Time) bool {
-	e := q.entry(cp)
+func (q *Queue) apply(l *listed, result wave.Result, now time.Time) bool {
+	cp, e := l.cp, l.e
 	isUrgent := (result.Watched && !e.result.Watched) || !reflect.DeepEqual(result.Wait, e.Record.Wait)
 	e.result = result
 	e.Record.Wait = result.Wait

@@ -55,7 +55,7 @@ type waves struct {
 	runs    map[string][]string
 }
 
-func newWaves(t *testing.T, limit int) *waves {
+func newWaves(t testing.TB, limit int) *waves {
 	w := &waves{fleet: newFleet(t, limit), api: &writer{}, runs: map[string][]string{}}
 	w.Soak = soak
 	w.add("canary", "0", Idle).Annotations[controlplanev1.InitializedAnnotation] = "true"
