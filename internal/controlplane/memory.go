@@ -40,6 +40,7 @@ type reported struct {
 	deletion time.Time
 	// queuedUntil is the time of the next observation while an unreachable cluster waits, zero otherwise.
 	queuedUntil time.Time
+	queue       outageQueue
 	// unreachable is true if the cluster did not respond to the last observation.
 	unreachable bool
 	// outage is true if the cluster responded neither to the last observation nor to the probe before.

@@ -26,10 +26,6 @@ const (
 	unreachableInterval = 15 * time.Second
 	// secondTry is the interval after a failed observation if the outage may be over already.
 	secondTry = time.Second
-	// outageQueueInterval is the minimum interval between two observations of any unreachable
-	// clusters. A network failure makes hundreds of clusters unreachable at once. Their new
-	// conditions would otherwise occupy all workers and the management cluster for a minute.
-	outageQueueInterval = 500 * time.Millisecond
 	// followInterval is the shortest interval while a step of a change in place is running.
 	followInterval = time.Second
 	// afterActions and afterRefusal are the intervals if a run has left an action pending.
@@ -50,6 +46,8 @@ type situation struct {
 	// queuedUntil is when the outage queue lets this control plane be observed, zero if it is not queued.
 	// queueEnd is the time that the next queued control plane gets.
 	queuedUntil, queueEnd time.Time
+	// queueInterval is the time between two observations of that queue.
+	queueInterval time.Duration
 
 	// run is nil until this reconcile has observed. The fields above apply before the
 	// observation, the fields below afterwards.
@@ -93,7 +91,7 @@ func next(s situation) schedule {
 		queuedUntil := s.queuedUntil
 		if queuedUntil.IsZero() {
 			queuedUntil = s.now.Add(max(0, s.queueEnd.Sub(s.now)))
-			out.queueEnd = queuedUntil.Add(outageQueueInterval)
+			out.queueEnd = queuedUntil.Add(s.queueInterval)
 		}
 		if queuedUntil.After(s.now) {
 			// Nothing reports the end of an outage that no observation has found.

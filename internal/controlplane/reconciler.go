@@ -6,7 +6,8 @@
 // reconciler also turns the planner's waits into requeue times. Everything that
 // the API servers can report is watched.
 //
-// Upkeep is harmless and can take long. A second controller runs the upkeep.
+// Upkeep is harmless and can take long. A second controller runs the upkeep, and a third one observes the
+// clusters that are unreachable.
 package controlplane
 
 import (
@@ -15,6 +16,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -108,10 +110,12 @@ type Reconciler struct {
 	// Trace receives every decision and its result. Nil disables the trace.
 	Trace Trace
 
-	watches     watches
-	memory      memory
-	outageQueue outageQueue
-	traceFails  atomic.Bool
+	watches      watches
+	memory       memory
+	outageQueues outageQueues
+	// taken has the control planes that are being reconciled.
+	taken      sync.Map
+	traceFails atomic.Bool
 }
 
 // timeout returns the timeout of one reconcile, which needs several observations. The
@@ -120,6 +124,10 @@ func timeout(ctx context.Context) time.Duration { return 9 * workload.TimeoutsOf
 
 // Reconcile brings one control plane closer to its desired state.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	return r.reconcileAs(ctx, controllerName, req)
+}
+
+func (r *Reconciler) reconcileAs(ctx context.Context, controller string, req ctrl.Request) (ctrl.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout(ctx))
 	defer cancel()
 	ctx, done := workload.WithAccount(ctx, req.Namespace)
@@ -152,6 +160,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	if err := r.noteBackup(ctx, s); err != nil {
 		return ctrl.Result{}, ignoreNotFound(err)
+	}
+	if other := r.controllerOf(s); other != controller {
+		r.passOn(ctx, other, req.NamespacedName)
+		return ctrl.Result{}, nil
 	}
 	return r.reconcile(ctx, s)
 }

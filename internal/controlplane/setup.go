@@ -24,17 +24,18 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
-// Names of the two controllers.
+// Names of the controllers.
 const (
 	controllerName       = "rke2controlplane"
 	upkeepControllerName = "rke2controlplane-upkeep"
+	outageControllerName = "rke2controlplane-outage"
 )
 
-// watches connects the two controllers. The fields are empty in tests without a
+// watches connects the controllers. The fields are empty in tests without a
 // manager.
 type watches struct {
-	// woken and upkeepWoken receive control planes for the main and the upkeep controller.
-	woken, upkeepWoken chan event.GenericEvent
+	// These receive control planes for the main controller, the upkeep and outages.
+	woken, upkeepWoken, outageWoken chan event.GenericEvent
 	// started returns when the first reconcile began.
 	started func() time.Time
 }
@@ -98,11 +99,12 @@ type Source interface {
 	Source(requests handler.MapFunc) source.Source
 }
 
-// SetupWithManager registers the main controller, the upkeep controller and
+// SetupWithManager registers the controllers and
 // their watches. connections may be nil in tests.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, options controller.Options) error {
 	r.watches.woken = make(chan event.GenericEvent)
 	r.watches.upkeepWoken = make(chan event.GenericEvent)
+	r.watches.outageWoken = make(chan event.GenericEvent)
 	b := r.watching(mgr, controllerName, r.machineEvents(), options).
 		WatchesRawSource(source.Channel(r.watches.woken, enqueueAfter(r.EventDelay)))
 	for _, group := range []client.Object{&clusterv1.MachineDeployment{}, &clusterv1.MachinePool{}} {
@@ -129,11 +131,16 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 			return fmt.Errorf("failed to set up the queue of rollouts: %w", err)
 		}
 	}
-	if err := b.Complete(r); err != nil {
+	if err := b.Complete(r.alone(r.Reconcile)); err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", controllerName, err)
 	}
 	if err := u.Complete(reconcile.Func(r.ReconcileUpkeep)); err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", upkeepControllerName, err)
+	}
+	options.MaxConcurrentReconciles = outageWorkers
+	outages := named(mgr, outageControllerName, options).WatchesRawSource(source.Channel(r.watches.outageWoken, enqueueAfter(takenRetry)))
+	if err := outages.Complete(r.alone(r.reconcileOutage)); err != nil {
+		return fmt.Errorf("failed to set up controller %s: %w", outageControllerName, err)
 	}
 	return nil
 }
@@ -145,14 +152,16 @@ func (r *Reconciler) noteEdit(_ context.Context, e event.UpdateEvent, _ queue) {
 	}
 }
 
-// watching returns a builder with the watches that both controllers need.
-func (r *Reconciler) watching(mgr ctrl.Manager, name string, machines handler.EventHandler, options controller.Options) *builder.Builder {
+func named(mgr ctrl.Manager, name string, options controller.Options) *builder.Builder {
 	if options.RateLimiter == nil {
 		options.RateLimiter = workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry)
 	}
-	return ctrl.NewControllerManagedBy(mgr).
-		Named(name).
-		WithOptions(options).
+	return ctrl.NewControllerManagedBy(mgr).Named(name).WithOptions(options)
+}
+
+// watching returns a builder with the watches that the main controller and the upkeep need.
+func (r *Reconciler) watching(mgr ctrl.Manager, name string, machines handler.EventHandler, options controller.Options) *builder.Builder {
+	return named(mgr, name, options).
 		For(&controlplanev1.RKE2ControlPlane{}, builder.WithPredicates(controlPlaneChanged())).
 		Watches(&clusterv1.Machine{}, machines).
 		Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.clusterToControlPlane), builder.WithPredicates(clusterChanged())).

@@ -2,7 +2,6 @@ package controlplane
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -16,27 +15,26 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// outageQueue distributes the observations of unreachable clusters over time, in the order of
-// arrival. The zero value is ready to use.
-type outageQueue struct {
-	mu   sync.Mutex
-	free time.Time
-}
-
 // untilObservation returns how long a triggered reconcile is postponed.
 func (r *Reconciler) untilObservation(s *scope.Scope, now time.Time) time.Duration {
 	key := client.ObjectKeyFromObject(s.ControlPlane)
-	last := r.memory.of(key)
+	last, queue := r.memory.of(key), r.outageQueueOf(s)
 	in := situation{
 		now: now, starting: awaitsUpkeep(s, last) || r.awaitsConnection(s),
-		outage: last.outage || r.probeFailed(s), urgent: isUrgent(s), queuedUntil: last.queuedUntil,
+		outage: r.hasOutage(s), urgent: isUrgent(s), queueInterval: queue.interval(),
 	}
-	r.outageQueue.mu.Lock()
-	defer r.outageQueue.mu.Unlock()
-	in.queueEnd = r.outageQueue.free
+	if last.queue == queue {
+		in.queuedUntil = last.queuedUntil
+	}
+	r.outageQueues.mu.Lock()
+	defer r.outageQueues.mu.Unlock()
+	in.queueEnd = r.outageQueues.ends[queue]
 	out := next(in)
-	r.outageQueue.free = out.queueEnd
-	r.memory.update(key, func(m *reported) { m.queuedUntil = out.queuedUntil })
+	r.outageQueues.ends[queue] = out.queueEnd
+	r.memory.update(key, func(m *reported) {
+		m.queue = queue
+		m.queuedUntil = out.queuedUntil
+	})
 	return out.after
 }
 

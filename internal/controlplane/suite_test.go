@@ -36,6 +36,8 @@ var (
 	underTest *Reconciler
 	// seen replaces the observations of workload clusters.
 	seen = &workloads{}
+	// outages has the namespaces whose probes fail, each with a function that every observation calls.
+	outages sync.Map
 )
 
 func TestMain(m *testing.M) {
@@ -84,6 +86,9 @@ func unmanagedReconciler() *Reconciler {
 type unreachable struct{ clustertest.Unreachable }
 
 func (unreachable) Probes(key client.ObjectKey) workload.Probes {
+	if _, ok := outages.Load(key.Namespace); ok {
+		return workload.Probes{Failures: 2}
+	}
 	if at, ok := probeSuccesses.Load(key.Namespace); ok {
 		return workload.Probes{LastSuccess: at.(time.Time)}
 	}
@@ -121,6 +126,9 @@ func (w *workloads) fail(namespace string, fault func(model.Action) error) {
 
 // Observe implements Observer.
 func (w *workloads) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
+	if hang, ok := outages.Load(s.Cluster.Namespace); ok {
+		hang.(func())()
+	}
 	observed, err := w.observer.Observe(ctx, s)
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -3,6 +3,7 @@ package controlplane
 import (
 	"context"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,24 +35,79 @@ func runningControlPlane(name string) *scope.Scope {
 	return &scope.Scope{ControlPlane: &controlplanev1.RKE2ControlPlane{ObjectMeta: meta}, Cluster: &clusterv1.Cluster{}, Machines: collections.Machines{"m": {}}}
 }
 
+var unobserved = model.Observation{ControlPlane: model.ControlPlane{Initialized: true}}
+
 func TestUnreachableClustersAreQueued(t *testing.T) {
 	g, r, now := NewWithT(t), &Reconciler{Clusters: failedProbes(1)}, time.Now()
-	for i := range 300 {
-		g.Expect(waitInOutageQueue(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 2))
+	for i := range 1000 {
+		g.Expect(waitInOutageQueue(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 25))
 	}
-	s := runningControlPlane("20")
+	s := runningControlPlane("250")
 	g.Expect(waitInOutageQueue(t, r, s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the time in the queue")
 	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(BeZero())
-	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next observation comes after all others")
+	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(Equal(30*time.Second), "the next observation comes after all others")
 	g.Expect(r.reconcile(t.Context(), s)).To(HaveField("RequeueAfter", unreachableInterval), "nothing is observed")
 	r.Clusters = failedProbes(0)
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
 }
 
+func TestNewsDoNotWaitForKnownOutages(t *testing.T) {
+	g, r, now := NewWithT(t), &Reconciler{Clusters: failedProbes(2)}, time.Now()
+	for i := range 1000 {
+		s := runningControlPlane(strconv.Itoa(i))
+		r.rememberOutage(s, unobserved)
+		g.Expect(waitInOutageQueue(t, r, s, now)).To(Equal(time.Duration(i) * time.Second / 10))
+	}
+	g.Expect(waitInOutageQueue(t, r, runningControlPlane("new"), now)).To(BeZero(), "an outage begins")
+
+	restarts := runningControlPlane("998")
+	restarts.Machines["m"].Annotations = map[string]string{controlplanev1.ChangeAnnotation: `{"id":"a","step":"` + string(model.StepSwitch) + `"}`}
+	g.Expect(waitInOutageQueue(t, r, restarts, now)).To(Equal(40*time.Millisecond), "the only server restarts")
+
+	r.Clusters = failedProbes(0)
+	g.Expect(waitInOutageQueue(t, r, runningControlPlane("999"), now)).To(Equal(80*time.Millisecond), "an outage ends")
+}
+
+// The manager of the tests has four workers.
+func TestAnOutageOccupiesNoWorkerOfOtherClusters(t *testing.T) {
+	var hanging atomic.Int32
+	timeout := make(chan struct{})
+	defer close(timeout)
+	var worlds []*world
+	for range 5 {
+		w := newWorld(t)
+		w.joinedServer()
+		w.awaitCondition(controlplanev1.InitializedCondition, metav1.ConditionTrue)
+		worlds = append(worlds, w)
+	}
+	for _, w := range worlds {
+		outages.Store(w.namespace, func() {
+			hanging.Add(1)
+			<-timeout
+		})
+		defer outages.Delete(w.namespace)
+		w.poke("the probes fail")
+	}
+	NewWithT(t).Eventually(hanging.Load).WithTimeout(patience).Should(BeEquivalentTo(5))
+	newWorld(t).joinedServer()
+}
+
+func TestOnlyOneControllerReconcilesAControlPlane(t *testing.T) {
+	r, request := &Reconciler{}, ctrl.Request{NamespacedName: client.ObjectKey{Name: "a"}}
+	g, runs := NewWithT(t), 0
+	second := r.alone(func(context.Context, ctrl.Request) (ctrl.Result, error) {
+		runs++
+		return ctrl.Result{}, nil
+	})
+	g.Expect(r.alone(second)(t.Context(), request)).To(HaveField("RequeueAfter", takenRetry))
+	g.Expect(runs).To(BeZero())
+	g.Expect(second(t.Context(), request)).To(BeZero())
+	g.Expect(runs).To(Equal(1))
+}
+
 func TestFirstObservationAfterAnOutageIsQueued(t *testing.T) {
 	g, now, s := NewWithT(t), time.Now(), runningControlPlane("a")
-	r := &Reconciler{Clusters: failedProbes(5), outageQueue: outageQueue{free: now.Add(time.Minute)}}
-	unobserved := model.Observation{ControlPlane: model.ControlPlane{Initialized: true}}
+	r := &Reconciler{Clusters: failedProbes(5), outageQueues: outageQueues{ends: [2]time.Time{newsQueue: now.Add(time.Minute)}}}
 	r.rememberOutage(s, unobserved)
 	r.Clusters = failedProbes(0)
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(Equal(time.Minute))
@@ -84,7 +140,7 @@ func TestAShortOutageDoesNotLastUntilTheNextInterval(t *testing.T) {
 		{name: "the next outage", fails: true, probes: 1, retries: true, wakes: true},
 	} {
 		observer.fails, r.Clusters = step.fails, step.probes
-		r.outageQueue.free = time.Time{}
+		r.outageQueues.ends = [2]time.Time{}
 		r.watches.woken = make(chan event.GenericEvent, 1)
 		result, err := r.Reconcile(w.ctx, ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: "demo-cp"}})
 		w.g.Expect(err).NotTo(HaveOccurred(), step.name)
@@ -123,8 +179,10 @@ func TestUrgentWorkIsNotQueued(t *testing.T) {
 			}
 		},
 	} {
-		r, s := &Reconciler{Clusters: failedProbes(1), outageQueue: outageQueue{free: deleted.Add(time.Hour)}}, runningControlPlane("a")
+		r, s := &Reconciler{Clusters: failedProbes(1), outageQueues: outageQueues{ends: [2]time.Time{newsQueue: deleted.Add(time.Hour)}}}, runningControlPlane("a")
+		r.watches.outageWoken = make(chan event.GenericEvent)
 		change(s)
+		NewWithT(t).Expect(r.controllerOf(s)).To(Equal(controllerName), name)
 		NewWithT(t).Expect(waitInOutageQueue(t, r, s, deleted.Time)).To(BeZero(), name)
 	}
 }

@@ -39,12 +39,9 @@ const userAgent = "drover"
 // addControlPlane adds the control-plane controllers and their connections to
 // workload clusters.
 func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
-	if err := indexGroups(ctx, mgr.GetFieldIndexer()); err != nil {
-		return fmt.Errorf("failed to index MachineDeployments and MachinePools: %w", err)
-	}
 	kubeconfigs := &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
 	clusters := o.monitor(mgr, *kubeconfigs)
-	if err := clusters.SetupWithManager(mgr, controller.Options{MaxConcurrentReconciles: o.ClusterConcurrency}); err != nil {
+	if err := clusters.SetupWithManager(mgr, o.ClusterConcurrency); err != nil {
 		return fmt.Errorf("failed to set up the connections to workload clusters: %w", err)
 	}
 	members := etcd.NewPool(time.Now)

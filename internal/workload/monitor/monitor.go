@@ -62,6 +62,8 @@ type Monitor struct {
 	Recovered func(ctx context.Context, cluster client.ObjectKey)
 
 	sources []chan event.GenericEvent
+	// connecting has an element for each attempt to connect that counts for the limit.
+	connecting chan struct{}
 
 	mu       sync.Mutex
 	queue    workqueue.TypedInterface[ctrl.Request]
@@ -77,6 +79,8 @@ type contact struct {
 	// newKubeconfig is true if the Secret has changed since the last attempt to connect.
 	newKubeconfig bool
 	atRest        bool
+	// isAsked is true during a probe or an attempt to connect.
+	isAsked bool
 }
 
 // due returns the time of the next probe or attempt to connect.
@@ -92,6 +96,9 @@ func (c contact) due() time.Time {
 		return c.Last.Add(probeInterval)
 	}
 }
+
+// isWithheld reports whether the last probes forbid the use of a connection.
+func (c contact) isWithheld() bool { return c.Failures >= withheldAfter }
 
 // record counts the result of a probe or an attempt to connect.
 func (c *contact) record(err error) {
@@ -164,7 +171,7 @@ func (m *Monitor) usable(cluster client.ObjectKey) (*connection, error) {
 		return nil, fmt.Errorf("%w: %w", workload.ErrNotConnected, workload.Refusal(c.refusal))
 	case c.connection == nil:
 		return nil, workload.ErrNotConnected
-	case c.Failures >= withheldAfter:
+	case c.isWithheld():
 		return nil, fmt.Errorf("%w: the last health probes failed", workload.ErrNotConnected)
 	default:
 		return c.connection, nil
@@ -189,7 +196,8 @@ func (m *Monitor) GetRESTConfig(_ context.Context, cluster client.ObjectKey) (*r
 	return c.config, nil
 }
 
-// Reconcile connects to a cluster or probes the connection, if that is due.
+// Reconcile begins to connect to a cluster or to probe the connection, if that is due. Reconcile does not wait for the
+// answer: in a large outage, all workers would wait for timeouts, and no other cluster would get its turn.
 func (m *Monitor) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	key, cluster := req.NamespacedName, &clusterv1.Cluster{}
 	if err := m.Clusters.Get(ctx, key, cluster, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
@@ -203,24 +211,45 @@ func (m *Monitor) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result,
 		return ctrl.Result{}, nil
 	}
 	before := m.contactOf(key)
+	if before.isAsked {
+		return ctrl.Result{}, nil
+	}
+	if wait := time.Until(before.due()); wait > 0 {
+		return ctrl.Result{RequeueAfter: wait}, nil
+	}
+	m.update(key, func(c *contact) { c.isAsked = true })
+	go func() {
+		m.ask(ctx, cluster, before)
+		m.update(key, func(c *contact) { c.isAsked = false })
+		m.queue.Add(req) // that reconcile also forgets a cluster that was deleted meanwhile
+	}()
+	return ctrl.Result{}, nil
+}
+
+// ask connects to a cluster or probes the connection, and reports what has changed.
+func (m *Monitor) ask(ctx context.Context, cluster *clusterv1.Cluster, before contact) {
+	key := client.ObjectKeyFromObject(cluster)
 	switch {
-	case time.Now().Before(before.due()):
-	case before.connection == nil || before.newKubeconfig:
+	case before.connection != nil && !before.newKubeconfig:
+		m.probe(ctx, key, before.connection)
+	case before.Failures > 0: // the attempts of an outage are distributed already, and must not delay a new cluster
 		m.connect(ctx, key)
 	default:
-		m.probe(ctx, key, before.connection)
+		m.connecting <- struct{}{}
+		m.connect(ctx, key)
+		<-m.connecting
 	}
 	after := m.contactOf(key)
 	showConnection(key, after.connection != nil)
 	graceEnds := after.LastSuccess.Add(m.Grace)
 	hasOutlastedGrace := before.Last.Before(graceEnds) && !after.Last.Before(graceEnds)
+	outageBegins := after.connection != nil && after.isWithheld() && !before.isWithheld()
 	switch {
-	case after.connection != before.connection, after.refusal != before.refusal, hasOutlastedGrace:
+	case after.connection != before.connection, after.refusal != before.refusal, outageBegins, hasOutlastedGrace:
 		m.report(ctx, cluster)
 	case before.Failures > 0 && after.Failures == 0:
 		m.Recovered(ctx, key)
 	}
-	return ctrl.Result{RequeueAfter: max(time.Until(after.due()), time.Millisecond)}, nil
 }
 
 // covers reports whether a Cluster needs a connection. A Cluster that was not found is empty.
@@ -229,10 +258,11 @@ func (m *Monitor) covers(cluster *clusterv1.Cluster) bool {
 	return isRKE2 && (m.WatchFilter == "" || cluster.Labels[clusterv1.WatchLabel] == m.WatchFilter)
 }
 
+// forget leaves a cluster that is being asked to the reconcile after the answer.
 func (m *Monitor) forget(cluster client.ObjectKey) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if c, known := m.clusters[cluster]; known {
+	if c, known := m.clusters[cluster]; known && !c.isAsked {
 		c.replace(nil)
 		delete(m.clusters, cluster)
 		forgetMetrics(cluster)

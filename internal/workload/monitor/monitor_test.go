@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -49,6 +50,9 @@ type world struct {
 	// wait is the time until the next reconcile.
 	wait time.Duration
 
+	// isSilent is true while each request lasts until its timeout.
+	isSilent atomic.Bool
+
 	lock sync.Mutex
 	// status is the reply to probes by host, 200 for others.
 	status map[string]int
@@ -63,7 +67,8 @@ func inWorld(t *testing.T, test func(*world)) {
 		w.events = make(chan event.GenericEvent, 100)
 		w.Monitor = &Monitor{
 			Clusters: w, Kubeconfigs: kubeconfigs{w}, Grace: 2 * time.Minute, sources: []chan event.GenericEvent{w.events}, queue: workqueue.NewTyped[ctrl.Request](),
-			Changed: func(context.Context, client.ObjectKey) {}, Recovered: func(context.Context, client.ObjectKey) { w.recoveries++ },
+			connecting: make(chan struct{}, 1),
+			Changed:    func(context.Context, client.ObjectKey) {}, Recovered: func(context.Context, client.ObjectKey) { w.recoveries++ },
 		}
 		defer w.queue.ShutDown()
 		defer w.forget(key)
@@ -71,8 +76,9 @@ func inWorld(t *testing.T, test func(*world)) {
 	})
 }
 
-func (w *world) Get(_ context.Context, _ client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+func (w *world) Get(_ context.Context, name client.ObjectKey, into client.Object, _ ...client.GetOption) error {
 	w.cluster.DeepCopyInto(into.(*clusterv1.Cluster))
+	into.SetName(name.Name)
 	return nil
 }
 
@@ -84,6 +90,10 @@ func (k kubeconfigs) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Con
 
 // RoundTrip is the API server of all hosts.
 func (w *world) RoundTrip(r *http.Request) (*http.Response, error) {
+	if w.isSilent.Load() {
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	}
 	w.lock.Lock()
 	defer w.lock.Unlock()
 	reply := &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: http.NoBody}
@@ -118,12 +128,17 @@ func (w *world) watched(host string) int {
 	return w.watches[host]
 }
 
-// now reconciles, and returns the number of events.
+// now reconciles until the queue is empty, and returns the number of events.
 func (w *world) now() (events int) {
-	result, err := w.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: key})
-	w.Expect(err).NotTo(HaveOccurred())
-	w.wait = result.RequeueAfter
-	synctest.Wait()
+	w.queue.Add(ctrl.Request{NamespacedName: key})
+	for w.queue.Len() > 0 {
+		request, _ := w.queue.Get()
+		result, err := w.Reconcile(w.t.Context(), request)
+		w.Expect(err).NotTo(HaveOccurred())
+		w.wait = result.RequeueAfter
+		w.queue.Done(request)
+		synctest.Wait()
+	}
 	for ; len(w.events) > 0; events++ {
 		<-w.events
 	}
@@ -178,8 +193,8 @@ func TestAnOutage(t *testing.T) {
 		w.Expect(w.problem()).To(Succeed(), "one probe fails while a load balancer selects another server")
 		// A request would occupy a worker until its timeout. A text that changed would be written to the status again.
 		texts := map[string]bool{}
-		for range 3 {
-			w.Expect(w.next()).To(BeZero())
+		for _, events := range []int{1, 0, 0} {
+			w.Expect(w.next()).To(Equal(events), "the second failure begins the outage")
 			w.Expect(w.problem()).To(MatchError(workload.ErrNotConnected))
 			texts[w.problem().Error()] = true
 		}
@@ -193,6 +208,55 @@ func TestAnOutage(t *testing.T) {
 		w.Expect(w.problem()).To(Succeed())
 		w.Expect(w.watched("a")).To(Equal(1))
 		w.Expect(testutil.ToFloat64(connectionUp)).To(Equal(1.0))
+	})
+}
+
+func TestNoClusterWaitsForTheTimeoutsOfOthers(t *testing.T) {
+	inWorld(t, func(w *world) {
+		all := []client.ObjectKey{key}
+		for i := range 20 {
+			all = append(all, client.ObjectKey{Namespace: key.Namespace, Name: fmt.Sprint("other", i)})
+		}
+		// One worker reconciles each cluster once a second.
+		pass := func(seconds int) (events int) {
+			for range seconds {
+				for _, cluster := range all {
+					w.queue.Add(ctrl.Request{NamespacedName: cluster})
+				}
+				events += w.now()
+				time.Sleep(time.Second)
+			}
+			return events
+		}
+		began := time.Now()
+		w.Expect(pass(1)).To(Equal(len(all)))
+		w.isSilent.Store(true)
+		w.Expect(pass(31)).To(Equal(len(all)), "two probes have failed")
+		pass(120)
+		for _, cluster := range all {
+			w.Expect(w.Probes(cluster).Failures).To(BeNumerically(">", closedAfter), "an attempt to connect has failed")
+		}
+		w.Expect(time.Since(began)).To(Equal(152 * time.Second))
+
+		w.isSilent.Store(false)
+		w.cluster = &clusterv1.Cluster{}
+		pass(60)
+		w.Expect(w.clusters).To(BeEmpty())
+	})
+}
+
+func TestAClusterThatIsDeletedDuringAProbeIsForgotten(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.now()
+		w.isSilent.Store(true)
+		w.next()
+		w.cluster = &clusterv1.Cluster{}
+		w.now()
+		time.Sleep(probeTimeout + time.Second)
+		w.Expect(w.queue.Len()).To(Equal(1))
+		w.now()
+		w.Expect(w.clusters).To(BeEmpty())
+		w.Expect(w.watched("a")).To(BeZero())
 	})
 }
 
@@ -211,8 +275,6 @@ func TestRejectedCredentialsAreReadAgainAtOnce(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.now()
 		w.answer("a", http.StatusUnauthorized)
-		w.next()
-		w.Expect(w.wait).To(Equal(time.Millisecond))
 		w.next()
 		w.Expect(w.wait).To(Equal(30*time.Second), "the Secret has the same credentials")
 		w.host = "b"

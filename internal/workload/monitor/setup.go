@@ -11,7 +11,6 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -25,11 +24,12 @@ const controllerName = "clustercache"
 
 type queue = workqueue.TypedRateLimitingInterface[ctrl.Request]
 
-// SetupWithManager registers the controller of the connections.
-func (m *Monitor) SetupWithManager(mgr ctrl.Manager, options controller.Options) error {
+// SetupWithManager registers the controller of the connections. concurrency limits the simultaneous attempts to connect
+// to clusters that have not failed yet.
+func (m *Monitor) SetupWithManager(mgr ctrl.Manager, concurrency int) error {
+	m.connecting = make(chan struct{}, max(concurrency, 1))
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named(controllerName).
-		WithOptions(options).
 		For(&clusterv1.Cluster{}).
 		Watches(&corev1.Secret{}, handler.Funcs{CreateFunc: m.secretCreated, UpdateFunc: m.secretUpdated}).
 		WatchesRawSource(source.Func(func(_ context.Context, q queue) error {
@@ -69,7 +69,7 @@ func (m *Monitor) secretChanged(secret client.Object) {
 	}
 }
 
-// Source returns the events of Clusters whose connection begins, ends or is refused, or whose outage has lasted for the
+// Source returns the events of Clusters whose connection begins, ends, is withheld or is refused, or whose outage has lasted for the
 // Grace. Call Source before the manager starts.
 func (m *Monitor) Source(requests handler.MapFunc) source.Source {
 	events := make(chan event.GenericEvent)
