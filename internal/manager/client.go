@@ -2,7 +2,6 @@ package manager
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -21,14 +20,21 @@ import (
 // ofCluster is the name of the indexes that contain the Machines and the Secrets of each cluster.
 const ofCluster = "cluster"
 
-// indexByCluster creates the indexes.
-func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
-	return errors.Join(indexer.IndexField(ctx, &clusterv1.Machine{}, ofCluster, clusterOf), indexer.IndexField(ctx, &corev1.Secret{}, ofCluster, clusterOf))
-}
-
-// indexGroups is indexByCluster for the kinds that only the control-plane provider lists by cluster.
-func indexGroups(ctx context.Context, indexer client.FieldIndexer) error {
-	return errors.Join(indexer.IndexField(ctx, &clusterv1.MachineDeployment{}, ofCluster, clusterOf), indexer.IndexField(ctx, &clusterv1.MachinePool{}, ofCluster, clusterOf))
+// indexByCluster creates the indexes. An index starts the informer of its kind.
+func (o Options) indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
+	kinds := []client.Object{&clusterv1.Machine{}, &clusterv1.MachinePool{}}
+	if o.Bootstrap {
+		kinds = append(kinds, &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}})
+	}
+	if o.ControlPlane {
+		kinds = append(kinds, &corev1.Secret{}, &clusterv1.MachineDeployment{})
+	}
+	for _, kind := range kinds {
+		if err := indexer.IndexField(ctx, kind, ofCluster, clusterOf); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func clusterOf(o client.Object) []string { return []string{o.GetLabels()[clusterv1.ClusterNameLabel]} }
@@ -76,8 +82,7 @@ func (c confirmingClient) Get(ctx context.Context, key client.ObjectKey, obj cli
 // List implements client.Reader. The Machines and Secrets of a cluster are read from an index,
 // because the cache would otherwise compare the labels of all such objects in the namespace.
 func (c confirmingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	switch list.(type) {
-	case *clusterv1.MachineList, *corev1.SecretList, *clusterv1.MachineDeploymentList, *clusterv1.MachinePoolList:
+	if hasIndex(list) {
 		o := (&client.ListOptions{}).ApplyOptions(opts)
 		if o.LabelSelector != nil && o.FieldSelector == nil {
 			if cluster, exact := o.LabelSelector.RequiresExactMatch(clusterv1.ClusterNameLabel); exact {
@@ -87,4 +92,15 @@ func (c confirmingClient) List(ctx context.Context, list client.ObjectList, opts
 		opts = []client.ListOption{o}
 	}
 	return c.Client.List(ctx, list, opts...)
+}
+
+func hasIndex(list client.ObjectList) bool {
+	switch l := list.(type) {
+	case *clusterv1.MachineList, *corev1.SecretList, *clusterv1.MachineDeploymentList, *clusterv1.MachinePoolList:
+		return true
+	case *metav1.PartialObjectMetadataList:
+		return l.Kind == "SecretList"
+	default:
+		return false
+	}
 }

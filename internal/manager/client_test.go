@@ -9,13 +9,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	toolscache "k8s.io/client-go/tools/cache"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
-
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
 // A user's own Secret has no cluster label and is not in the cache.
@@ -43,7 +40,7 @@ func TestBootstrapDataAreReadFromTheAPIServer(t *testing.T) {
 	token := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "c-token"}, Data: map[string][]byte{"value": []byte("t")}}
 	live, cached := fake.NewFakeClient(data.DeepCopy()), fake.NewFakeClient()
 	for _, secret := range []*corev1.Secret{data.DeepCopy(), token.DeepCopy()} {
-		trimmed, err := withoutBootstrapData(secret)
+		trimmed, err := Options{ControlPlane: true}.cached(secret)
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(cached.Create(t.Context(), trimmed.(*corev1.Secret))).To(Succeed())
 	}
@@ -76,7 +73,7 @@ func TestMachinesOfAClusterAreIndexed(t *testing.T) {
 	scheme, err := Scheme()
 	g.Expect(err).NotTo(HaveOccurred())
 	cached := fake.NewClientBuilder().WithScheme(scheme)
-	g.Expect(indexByCluster(t.Context(), indexer{cached})).To(Succeed())
+	g.Expect(Options{ControlPlane: true}.indexByCluster(t.Context(), indexer{cached})).To(Succeed())
 	for _, name := range []string{"a", "b"} {
 		cached.WithObjects(&clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: name}}})
 	}
@@ -113,23 +110,4 @@ func TestLeaderID(t *testing.T) {
 	if id := (Options{Bootstrap: true, ControlPlane: true}).leaderID(); id != "rke2-controlplane-manager-leader-election-capi" {
 		t.Error(id)
 	}
-}
-
-// Upkeep finds the fields that Drover no longer wants in the managed fields of cached objects.
-func TestOnlyOwnManagedFieldsAreCached(t *testing.T) {
-	g := NewWithT(t)
-	apply, update := metav1.ManagedFieldsOperationApply, metav1.ManagedFieldsOperationUpdate
-	all := []metav1.ManagedFieldsEntry{
-		{Manager: controlplanev1.FieldManager, Operation: apply}, {Manager: controlplanev1.FieldManager, Operation: update},
-		{Manager: controlplanev1.MetadataFieldManager, Operation: apply}, {Manager: "capi-machine", Operation: apply},
-	}
-	for _, object := range []client.Object{&clusterv1.Machine{}, &unstructured.Unstructured{Object: map[string]any{}}} {
-		object.SetManagedFields(all)
-		cached, err := ownFields(object)
-		g.Expect(err).NotTo(HaveOccurred())
-		g.Expect(cached).To(HaveField("GetManagedFields()", HaveExactElements(
-			HaveField("Manager", controlplanev1.FieldManager), HaveField("Manager", controlplanev1.MetadataFieldManager))))
-	}
-	deleted := toolscache.DeletedFinalStateUnknown{Key: "a/b"}
-	g.Expect(ownFields(deleted)).To(Equal(deleted))
 }

@@ -23,6 +23,7 @@ type splitCache struct {
 
 // newCache implements cache.NewCacheFunc.
 func newCache(config *rest.Config, options cache.Options) (cache.Cache, error) {
+	options.NewInformer = customWatches{config: config, options: options}.newInformer
 	plain := options
 	plain.ByObject = nil
 	plain.DefaultNamespaces = maps.Clone(options.DefaultNamespaces)
@@ -45,7 +46,8 @@ func (c splitCache) Start(ctx context.Context) error {
 	return errors.Join(err, <-ended)
 }
 
-// Get implements client.Reader. Until the informer of an unstructured kind has synced, the API server answers.
+// Get implements client.Reader. The API server answers for the hosts of workers, and until the informer of an
+// unstructured kind has synced.
 func (c splitCache) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
 	if _, ok := obj.(*unstructured.Unstructured); !ok {
 		return c.Cache.Get(ctx, key, obj, opts...)
@@ -55,7 +57,9 @@ func (c splitCache) Get(ctx context.Context, key client.ObjectKey, obj client.Ob
 		return err
 	}
 	if informer.HasSynced() {
-		return c.infrastructure.Get(ctx, key, obj, opts...)
+		if err := c.infrastructure.Get(ctx, key, obj, opts...); err != nil || !isOnlyName(obj) {
+			return err
+		}
 	}
 	return c.live.Get(ctx, key, obj, opts...)
 }

@@ -155,8 +155,8 @@ func New(ctx context.Context, config *rest.Config, o Options) (ctrl.Manager, err
 	if err != nil {
 		return nil, fmt.Errorf("failed to create the manager: %w", err)
 	}
-	if err := indexByCluster(ctx, mgr.GetFieldIndexer()); err != nil {
-		return nil, fmt.Errorf("failed to index Machines and Secrets: %w", err)
+	if err := o.indexByCluster(ctx, mgr.GetFieldIndexer()); err != nil {
+		return nil, fmt.Errorf("failed to index objects by cluster: %w", err)
 	}
 	for _, add := range []func(string, healthz.Checker) error{mgr.AddHealthzCheck, mgr.AddReadyzCheck} {
 		if err := add("ping", healthz.Ping); err != nil {
@@ -213,10 +213,10 @@ func managerOptions(scheme *runtime.Scheme, server webhook.Server, o Options) ct
 		Client: client.Options{Cache: &client.CacheOptions{Unstructured: true, DisableFor: []client.Object{&corev1.ConfigMap{}}}},
 		Cache: cache.Options{
 			SyncPeriod:       &o.SyncPeriod,
-			DefaultTransform: ownFields,
+			DefaultTransform: o.cached,
 			// The cache contains only Secrets of clusters. Other Secrets, which users
 			// provide, are read from the API server (newClient).
-			ByObject: map[client.Object]cache.ByObject{&corev1.Secret{}: {Label: hasLabel(clusterv1.ClusterNameLabel), Transform: withoutBootstrapData}},
+			ByObject: map[client.Object]cache.ByObject{&corev1.Secret{}: {Label: hasLabel(clusterv1.ClusterNameLabel), Transform: o.cached}},
 		},
 	}
 	if o.Namespace != "" {

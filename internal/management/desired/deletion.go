@@ -67,3 +67,11 @@ func RestartDeletion(status *clusterv1.MachineStatus) {
 func waitsForPreTerminate(c clusterv1.Condition) bool { //nolint:staticcheck // see PreTerminateSince
 	return c.Type == clusterv1.PreTerminateDeleteHookSucceededV1Beta1Condition && c.Status == corev1.ConditionFalse
 }
+
+// HasStepsOfDeletion reports whether the deprecated conditions of a Machine show a deletion. Drover reads no others.
+func HasStepsOfDeletion(m *clusterv1.Machine) bool {
+	return slices.ContainsFunc(m.GetV1Beta1Conditions(), func(c clusterv1.Condition) bool { //nolint:staticcheck // see PreTerminateSince
+		return c.Type == clusterv1.DrainingSucceededV1Beta1Condition || c.Type == clusterv1.VolumeDetachSucceededV1Beta1Condition ||
+			c.Type == clusterv1.PreTerminateDeleteHookSucceededV1Beta1Condition
+	})
+}
