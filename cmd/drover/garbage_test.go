@@ -11,11 +11,11 @@ func TestGarbagePercent(t *testing.T) {
 		live, rate float64
 		want       int
 	}{
-		"at rest":                {20e6, 0.1e6, 50},
+		"at rest":                {200e6, 0.1e6, 10},
 		"a few rollouts":         {20e6, 1e6, 150},
-		"many rollouts":          {20e6, 50e6, 200},
+		"many rollouts":          {20e6, 50e6, 320},
 		"the heap is large":      {300e6, 50e6, 50},
-		"nothing is in the heap": {0, 0, 50},
+		"nothing is in the heap": {0, 50e6, 1600},
 	} {
 		if got := garbagePercent(c.live, c.rate); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
