@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"reflect"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -21,7 +22,12 @@ func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace crossnamespac
 		machine := render.Input{Role: render.Worker, Config: c.Spec}
 		return Settings(field.NewPath("spec"), machine, reference.Policy{Namespace: c.Namespace, CrossNamespace: crossNamespace})
 	}
-	found := check(object)
+	var found finding.List
+	// Controllers often update the metadata of what they own. A check renders all bootstrap data, and can't refuse the stored spec.
+	isUpkeep := stored != nil && len(object.OwnerReferences) > 0 && reflect.DeepEqual(stored.Spec, object.Spec)
+	if !isUpkeep {
+		found = check(object)
+	}
 	found.WarnAboutKeys(keys.OfConfig(object))
 	if stored == nil {
 		return found

@@ -30,6 +30,8 @@ func crossing(s *spec) { s.AgentConfig.ResolvConf = &elsewhere }
 func TestConfig(t *testing.T) {
 	const refusal = `spec.agentConfig.resolvConf.namespace: Invalid value: "other"`
 	plain := func(*spec) {}
+	owned := config(crossing)
+	owned.OwnerReferences = []metav1.OwnerReference{{Kind: "Machine"}}
 	for name, c := range map[string]struct {
 		stored, object *bootstrapv1.RKE2Config
 		allowed        crossnamespace.Allowed
@@ -41,6 +43,8 @@ func TestConfig(t *testing.T) {
 		"became wrong":    {stored: config(plain), object: config(crossing), want: want{Errors: []string{refusal}}},
 		"was wrong":       {stored: config(crossing), object: config(crossing), want: want{Warnings: []string{"accepted because the stored object has the same error: " + refusal}}},
 		"was wrong, else": {stored: config(crossing), object: config(func(s *spec) { crossing(s); s.AgentConfig.DataDir = "/d" }), want: want{Warnings: []string{"accepted"}}},
+		"gets an owner":   {stored: config(crossing), object: owned},
+		"owned, edited":   {stored: config(plain), object: owned, want: want{Errors: []string{refusal}}},
 		"a constant name": {object: config(func(s *spec) { s.AgentConfig.NodeName = "node-1" })},
 	} {
 		t.Run(name, func(t *testing.T) {
