@@ -53,13 +53,18 @@ func Load() float64 {
 	return float64(others) / samples
 }
 
-// Commit returns the commit of the current folder, with "-dirty" if files are changed, or "unknown" without git.
+// Commit returns the commit of the current folder, with "-dirty" if files outside of docs are changed, or "unknown"
+// without git.
 func Commit(ctx context.Context) string {
-	out, err := exec.CommandContext(ctx, "git", "describe", "--always", "--dirty", "--exclude=*").Output()
+	out, err := exec.CommandContext(ctx, "git", "describe", "--always", "--exclude=*").Output()
 	if err != nil {
 		return "unknown"
 	}
-	return strings.TrimSpace(string(out))
+	commit := strings.TrimSpace(string(out))
+	if exec.CommandContext(ctx, "git", "diff", "--quiet", "HEAD", "--", ":!docs").Run() != nil {
+		return commit + "-dirty"
+	}
+	return commit
 }
 
 // memoryOf returns a field of /proc/PID/status for the process of a provider, in bytes.

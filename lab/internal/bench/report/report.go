@@ -70,8 +70,8 @@ func Add(folder string, results ...bench.Result) error {
 // Print writes the comparison of one run, including the durations of a busy run. Without
 // results of both programs, Print writes nothing.
 func Print(w io.Writer, results []bench.Result) error {
-	run := Data{Results: results}.Comparison()
-	if run == nil {
+	run := lastOf(Data{Results: results}.runs())
+	if run == nil || run.KCP.Program == "" {
 		return nil
 	}
 	text := "PHASE\tFIGURE\tDROVER\tKCP\tRATIO\n"

@@ -14,7 +14,7 @@ import (
 
 func result(program string, clusters int, memory float64) bench.Result {
 	return bench.Result{
-		Options: bench.Options{Program: program, Clusters: clusters}, Peaks: [2]float64{memory, 2 * memory},
+		Options: bench.Options{Program: program, Clusters: clusters, Workers: bench.Workers}, Peaks: [2]float64{memory, 2 * memory},
 		Phases: map[bench.Phase]bench.Usage{bench.Rest: {CPU: 1, Anonymous: memory}},
 	}
 }
@@ -54,9 +54,9 @@ func TestABusyRunHasNoDurationsButNamesItsLosses(t *testing.T) {
 	run.KCP.Phases[bench.Delete] = bench.Usage{Seconds: 100, Reads: 10, Writes: 6}
 	duration := HaveField("Name", "duration (s)")
 	g.Expect(run.Table()).To(ContainElement(duration))
-	run.Drover.Load = 4
+	run.Drover.Load, run.KCP.Load = 4, 4
 	g.Expect(run.Table()).NotTo(ContainElement(duration))
-	g.Expect(run.Losses()).To(ConsistOf("**Deletion:** 4.0 times the reads of the management cluster, 3.0 times the duration"))
+	g.Expect(Data{Results: []bench.Result{run.Drover, run.KCP}}.Losses()).To(ConsistOf("**Deletion:** 4.0 times the reads of the management cluster, 3.0 times the duration"))
 }
 
 func TestOnlyComparableResultsShareATable(t *testing.T) {
@@ -68,16 +68,49 @@ func TestOnlyComparableResultsShareATable(t *testing.T) {
 	clusters := func(n int) OmegaMatcher { return HaveField("Drover.Clusters", n) }
 	g.Expect(data.Comparison()).To(clusters(50))
 	g.Expect(data.Growth()).To(HaveExactElements(clusters(50), clusters(200)))
-	g.Expect(data.Published()).To(HaveExactElements(clusters(50), clusters(200), clusters(1)))
+	g.Expect(data.Published()).To(HaveExactElements(clusters(50), clusters(200)))
 
 	// A measurement can end earlier for one program than for the other.
 	data.Results[0].Phases[bench.Upgrade] = bench.Usage{}
-	g.Expect(data.Comparison().Table()).To(HaveEach(HaveField("Phase", "Idle")))
+	g.Expect(data.Comparison().Table()).To(BeEmpty())
 }
 
 func TestMemoryLimit(t *testing.T) {
-	// The maximum is 600 MB. A quarter more is 715 MiB.
-	NewWithT(t).Expect(Run{Drover: result("drover", 50, 300e6)}.MemoryLimit()).To(Equal(768))
+	// The maxima are 300 and 600 MB. A quarter more is 358 and 715 MiB.
+	NewWithT(t).Expect(Run{Drover: result("drover", 50, 300e6)}.MemoryLimits()).To(Equal([2]int{384, 768}))
+}
+
+func TestIdleClustersAreComparedInTheLargestRun(t *testing.T) {
+	g := NewWithT(t)
+	data := Data{Results: []bench.Result{result("drover", 50, 1), result("kcp", 50, 1), result("drover", 250, 1), result("kcp", 250, 1), result("drover", 1000, 1)}}
+	data.Results[0].Phases[bench.Delete], data.Results[1].Phases[bench.Delete] = bench.Usage{}, bench.Usage{}
+	g.Expect(data.Comparison().Drover.Clusters).To(Equal(50))
+	g.Expect(data.Idle().Drover.Clusters).To(Equal(250))
+}
+
+func TestAnEstimateContinuesTheTwoLargestRuns(t *testing.T) {
+	g := NewWithT(t)
+	data := Data{Results: []bench.Result{result("drover", 10, 90e6), result("drover", 250, 100e6), result("drover", 1000, 400e6)}}
+	g.Expect(data.Estimate(10000)).To(And(HaveField("Memory", 4000.0), HaveField("MemoryLimits", [2]int{4800, 9600})))
+	g.Expect(Data{Results: data.Results[:1]}.Estimate(10000)).To(BeNil())
+}
+
+func TestTheSimulationIsCheckedByTheHeapForEachCluster(t *testing.T) {
+	g, data := NewWithT(t), Data{}
+	add := func(clusters int, isReal bool, heap float64) {
+		for _, program := range []string{"drover", "kcp"} {
+			r := result(program, clusters, 1)
+			r.Real = isReal
+			r.Phases[bench.Rest] = bench.Usage{Heap: heap}
+			data.Results = append(data.Results, r)
+		}
+	}
+	add(10, false, 22e6)
+	add(10, true, 22.5e6)
+	g.Expect(data.Checks()).To(BeEmpty())
+	add(250, false, 70e6)
+	g.Expect(data.Checks()).To(HaveExactElements(Check{"Drover", 10, 200, 250}, Check{"KubeadmControlPlane", 10, 200, 250}))
+	g.Expect(data.Checks()[0].Difference()).To(Equal(25.0))
 }
 
 func TestFlagsRepeatTheMeasurement(t *testing.T) {
@@ -90,7 +123,9 @@ func TestFlagsRepeatTheMeasurement(t *testing.T) {
 	delete(r.Phases, bench.After)
 	r.Phases[bench.Delete], r.Brief, r.Rest = bench.Usage{}, true, time.Minute
 	g.Expect(Run{Drover: r, KCP: r}.Flags()).To(HaveSuffix("--boot=30s --rest=1m0s --brief=true"))
-	g.Expect(Data{Results: []bench.Result{r}}.page()).To(ContainSubstring("only a part of these checks"))
+	g.Expect(Run{Drover: r}.HasFullRest()).To(BeFalse())
+	r.Created, r.Unreachable = 5, 9
+	g.Expect(Run{Drover: r}.Flags()).To(ContainSubstring("--workers=100 --created=5 --unreachable=9 "))
 }
 
 func TestPrintShowsTheRatios(t *testing.T) {

@@ -33,45 +33,58 @@ func (d Data) runs() []Run {
 	return runs
 }
 
+// compared returns the runs of both programs with simulated clusters.
+func (d Data) compared() []Run {
+	return slices.DeleteFunc(d.Growth(), func(run Run) bool { return run.KCP.Program == "" })
+}
+
 // Comparison returns the run of both programs with the most figures and then the most clusters, or nil.
 func (d Data) Comparison() *Run {
 	var best *Run
-	for _, run := range d.runs() {
-		if run.KCP.Program != "" && (best == nil || len(run.rows()) >= len(best.rows())) {
+	for _, run := range d.compared() {
+		if best == nil || len(run.rows()) >= len(best.rows()) {
 			best = &run
 		}
 	}
 	return best
 }
 
+// Idle returns the run of both programs with the most clusters, or nil. With few clusters, the figures at rest are mostly
+// those of an empty manager.
+func (d Data) Idle() *Run { return lastOf(d.compared()) }
+
 // Growth returns the runs that differ only in the number of clusters.
 func (d Data) Growth() []Run {
 	return slices.DeleteFunc(d.runs(), func(run Run) bool { return !run.plain() })
 }
 
-// MostWorkers returns the run with the most workers in a cluster, or nil.
-func (d Data) MostWorkers() *Run {
-	if runs := d.runs(); len(runs) > 0 && runs[len(runs)-1].Drover.Workers > 0 {
-		return &runs[len(runs)-1]
-	}
-	return nil
+// Outage returns the largest run with a complete outage, or nil.
+func (d Data) Outage() *Run {
+	return lastOf(slices.DeleteFunc(d.Growth(), func(run Run) bool { return !run.Complete(bench.Reconnect) }))
 }
 
 // Published returns the runs from which the page has figures.
 func (d Data) Published() []Run {
-	return slices.DeleteFunc(d.runs(), func(run Run) bool {
-		same := func(other *Run) bool { return other != nil && size(other.Drover, run.Drover) == 0 }
-		return !run.plain() && !same(d.Comparison()) && !same(d.MostWorkers())
-	})
+	return slices.DeleteFunc(d.runs(), func(run Run) bool { return !run.plain() && !run.Drover.Real })
 }
 
-// ShortRest reports whether a published run has rested too briefly for the periodic checks.
-func (d Data) ShortRest() bool {
-	return slices.ContainsFunc(d.Published(), func(run Run) bool { return run.Drover.Rest != 0 && run.Drover.Rest < bench.FullRest })
+func lastOf(runs []Run) *Run {
+	if len(runs) == 0 {
+		return nil
+	}
+	return &runs[len(runs)-1]
 }
 
-// plain reports whether the clusters have no workers and no latency.
-func (r Run) plain() bool { return r.Drover.Workers == 0 && r.Drover.Latency == 0 }
+// plain reports whether the clusters are simulated, and have the usual workers and no latency.
+func (r Run) plain() bool {
+	return r.Drover.Workers == bench.Workers && r.Drover.Latency == 0 && !r.Drover.Real
+}
+
+// HasFullRest reports whether the run has rested long enough for the periodic checks.
+func (r Run) HasFullRest() bool { return r.Drover.Rest == 0 || r.Drover.Rest >= bench.FullRest }
+
+// Phase returns what Drover needs in a phase.
+func (r Run) Phase(phase bench.Phase) bench.Usage { return r.Drover.Phases[phase] }
 
 // Complete reports whether all measured programs completed a phase.
 func (r Run) Complete(phase bench.Phase) bool {
@@ -86,14 +99,20 @@ func (r Run) Busy() bool { return r.Drover.Load > 1 }
 // Rest returns what Drover needs at rest.
 func (r Run) Rest() bench.Usage { return r.Drover.Phases[bench.Rest] }
 
-// MemoryLimit returns Drover's maximum memory and a quarter more, in MiB, rounded up to a multiple of 64.
-func (r Run) MemoryLimit() int { return int(math.Ceil(r.Drover.Peaks[1]*1.25/(64<<20))) * 64 }
+// MemoryLimits returns the limits for the bootstrap provider and for the control-plane provider.
+func (r Run) MemoryLimits() [2]int {
+	return [2]int{memoryLimit(r.Drover.Peaks[0]), memoryLimit(r.Drover.Peaks[1])}
+}
+
+// memoryLimit returns a maximum of memory and a quarter more, in MiB, rounded up to a multiple of 64.
+func memoryLimit(peak float64) int { return int(math.Ceil(peak*1.25/(64<<20))) * 64 }
 
 // Row is one figure of both programs.
 type Row struct {
 	Phase, Name string
 	Drover, KCP float64
 	timed       bool
+	atRest      bool
 }
 
 // Ratio returns the figure of Drover divided by the figure of KubeadmControlPlane, empty if there is no ratio.
@@ -108,25 +127,34 @@ func (r Run) rows() []Row {
 	var rows []Row
 	for _, f := range figures(r.Drover.Clusters) {
 		if r.Complete(f.phase) {
-			rows = append(rows, Row{phaseNames[f.phase], f.name, f.value(r.Drover.Phases[f.phase]), f.value(r.KCP.Phases[f.phase]), f.timed})
+			rows = append(rows, Row{
+				Phase: phaseNames[f.phase], Name: f.name, Drover: f.value(r.Drover.Phases[f.phase]), KCP: f.value(r.KCP.Phases[f.phase]),
+				timed: f.timed, atRest: f.phase == bench.Rest || f.phase == bench.Restart,
+			})
 		}
 	}
 	return rows
 }
 
-// Table returns the rows of the comparison. A busy run has no durations.
+// IdleTable returns the rows of the comparison in which no cluster changes.
+func (r Run) IdleTable() []Row {
+	return slices.DeleteFunc(r.rows(), func(row Row) bool { return !row.atRest })
+}
+
+// Table returns the other rows of the comparison. A busy run has no durations.
 func (r Run) Table() []Row {
-	return slices.DeleteFunc(r.rows(), func(row Row) bool { return row.timed && r.Busy() })
+	return slices.DeleteFunc(r.rows(), func(row Row) bool { return row.atRest || (row.timed && r.Busy()) })
 }
 
 // loss is the ratio from which a figure of Drover is named as a loss.
 const loss = 1.1
 
 // Losses returns a line for each phase in which Drover needs more than KubeadmControlPlane, with the ratios.
-func (r Run) Losses() []string {
+func (d Data) Losses() []string {
 	var lines []string
 	phase := ""
-	for _, row := range r.rows() {
+	work := slices.DeleteFunc(d.Comparison().rows(), func(row Row) bool { return row.atRest })
+	for _, row := range append(d.Idle().IdleTable(), work...) {
 		if row.KCP == 0 || row.Drover < loss*row.KCP {
 			continue
 		}
@@ -182,7 +210,10 @@ func (r Run) Flags() string {
 			last = phase
 		}
 	}
-	add(o.Workers > 0, "workers", o.Workers)
+	add(o.Workers != bench.Workers, "workers", o.Workers)
+	add(o.Created > 0, "created", o.Created)
+	add(o.Real, "real", true)
+	add(o.Unreachable > 0, "unreachable", o.Unreachable)
 	add(o.Latency > 0, "latency", o.Latency)
 	add(r.Complete(bench.Upgrade), "upgrades", o.Upgrades)
 	add(r.Complete(bench.Upgrade), "boot", o.Boot)
