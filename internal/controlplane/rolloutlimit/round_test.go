@@ -12,6 +12,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/wave"
 )
 
 // interrupted is a cache whose list is old when the round gets it.
@@ -68,6 +69,20 @@ func TestAResultAllowsNothingAfterALaterReconcile(t *testing.T) {
 	}
 }
 
+func TestAResultBlocksAlsoAfterALaterReconcile(t *testing.T) {
+	w := newWaves(t, 0)
+	w.edit("canary", "new")
+	w.pass(0)
+	w.g.Expect(w.reconcile("canary")).To(Equal(model.SlotOffered))
+
+	fleets, _ := w.count([]plane{*w.planes["canary"]}, clusters{}, w.now)
+	c := fleets[""]
+	w.judge(c, w.now)
+	w.reconcile("canary")
+	w.accept(c, c.all[0], wave.Result{Hold: wave.Hold{Reason: wave.Failing}}, w.now)
+	w.g.Expect(w.SlotState(w.planes["canary"])).To(Equal(model.SlotQueued))
+}
+
 // copied is a cache whose objects no reconcile changes.
 type copied struct {
 	client.Reader
@@ -119,7 +134,8 @@ func TestReconcilesDuringRoundsOpenNoBarrier(t *testing.T) {
 	w.now = w.now.Add(patience)
 	w.duringRounds(200, func() {
 		for name := range w.planes {
-			if slot := w.reconcile(name); name != "canary" {
+			slot := w.reconcile(name)
+			if name != "canary" {
 				w.g.Expect(slot).To(Equal(model.SlotQueued))
 			}
 		}

@@ -292,26 +292,33 @@ func (q *Queue) judge(c *census, now time.Time) []client.ObjectKey {
 	})
 	var outdated []client.ObjectKey
 	for i, result := range q.barrier().Judge(members, now.UTC()) {
-		l := planes[i]
-		q.locked(func() {
-			if !q.covers(l.cp) {
-				l.e.result = result
-				return
-			}
-			if !l.isJudged() {
-				return
-			}
-			// Other shards see from the status that a control plane has entered the queue, and need the quiet time for that.
-			enters := len(c.shards) > 0 && l.e.result.Hold.Blocks() && !result.Hold.Blocks()
-			if enters {
-				l.e.since = now
-			}
-			if q.apply(l, result, now) || enters {
-				outdated = append(outdated, client.ObjectKeyFromObject(l.cp))
-			}
-		})
+		if q.accept(c, planes[i], result, now) {
+			outdated = append(outdated, client.ObjectKeyFromObject(planes[i].cp))
+		}
 	}
 	return outdated
+}
+
+// accept takes the Result for one control plane, and reports whether its last observation no longer matches.
+func (q *Queue) accept(c *census, l *listed, result wave.Result, now time.Time) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !q.covers(l.cp) {
+		l.e.result = result
+		return false
+	}
+	if !l.isJudged() {
+		if result.Hold.Blocks() {
+			l.e.withdraw()
+		}
+		return false
+	}
+	// Other shards see from the status that a control plane has entered the queue, and need the quiet time for that.
+	enters := len(c.shards) > 0 && l.e.result.Hold.Blocks() && !result.Hold.Blocks()
+	if enters {
+		l.e.since = now
+	}
+	return q.apply(l, result, now) || enters
 }
 
 // apply stores a Result, and reports whether the control plane has to be observed.
