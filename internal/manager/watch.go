@@ -27,6 +27,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
 
+// resumeDelay is the time until the next watch after a connection was lost.
+const resumeDelay = 2 * time.Second
+
 // customWatches watches custom resources. client-go scans the JSON of each event seven times, which is a large part of
 // the CPU time of a busy manager.
 type customWatches struct {
@@ -69,7 +72,12 @@ func (w customWatches) watch(ctx context.Context, kind schema.GroupVersionKind, 
 	}
 	body, err := request.SetHeader("Accept", runtime.ContentTypeJSON).Stream(ctx)
 	if utilnet.IsProbableEOF(err) || utilnet.IsTimeout(err) {
-		return watch.NewEmptyWatch(), nil // as in client-go: after an error, the informer would list all objects again
+		// After an error, or an empty watch of less than a second, the informer would list all objects again.
+		select {
+		case <-time.After(resumeDelay):
+			return watch.NewEmptyWatch(), nil
+		case <-ctx.Done():
+		}
 	}
 	if err != nil {
 		return nil, err

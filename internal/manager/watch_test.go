@@ -1,6 +1,7 @@
 package manager
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
+	"time"
 
 	. "github.com/onsi/gomega"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -25,6 +28,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
+	toolscache "k8s.io/client-go/tools/cache"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -167,6 +171,35 @@ func TestTheErrorOfAConnectionIsNotWrapped(t *testing.T) {
 		_, _, err := newEventDecoder(io.NopCloser(io.MultiReader(strings.NewReader(before), iotest.ErrReader(lost))), &clusterv1.Machine{}).Decode()
 		NewWithT(t).Expect(err).To(BeIdenticalTo(lost))
 	}
+}
+
+func TestALostConnectionNeedsNoList(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := NewWithT(t)
+		scheme, err := Scheme()
+		g.Expect(err).NotTo(HaveOccurred())
+		mapper, server := meta.NewDefaultRESTMapper(nil), &resetting{}
+		mapper.Add(machineKind, meta.RESTScopeNamespace)
+		w := customWatches{config: &rest.Config{Host: "http://test"}, options: cache.Options{Scheme: scheme, Mapper: mapper, HTTPClient: &http.Client{Transport: server}}}
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		defer stop()
+		w.newInformer(&toolscache.ListWatch{}, &clusterv1.Machine{}, 0, nil).RunWithContext(ctx)
+		g.Expect(server.lists).To(Equal(1))
+		g.Expect(server.resumptions).To(BeNumerically(">", 1))
+	})
+}
+
+// resetting is an API server that sends its list as events, and resets each other connection.
+type resetting struct{ lists, resumptions int }
+
+func (s *resetting) RoundTrip(r *http.Request) (*http.Response, error) {
+	if !r.URL.Query().Has("sendInitialEvents") {
+		s.resumptions++
+		return nil, io.EOF
+	}
+	s.lists++
+	const end = `{"type":"BOOKMARK","object":{"metadata":{"annotations":{"k8s.io/initial-events-end":"true"},"resourceVersion":"7"}}}`
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(end + end))}, nil
 }
 
 func BenchmarkEvents(b *testing.B) {
