@@ -12,16 +12,22 @@ import (
 const (
 	collectionInterval = 30 * time.Second
 	// leastPercent and mostPercent limit the garbage, as GOGC does.
-	leastPercent, mostPercent = 10, 50
+	leastPercent, mostPercent = 10, 20
 	// busyGarbage is the number of bytes that a small heap may have instead of mostPercent.
 	busyGarbage = 64e6
+	// startGarbage applies instead while the caches fill. Their objects stay, and so would the gaps between them.
+	startGarbage, startTime = 16e6, time.Minute
 )
 
 // garbagePercent returns GOGC for a heap whose live objects need some bytes, and a rate of
 // allocations in bytes per second.
-func garbagePercent(live, rate float64) int {
+func garbagePercent(live, rate float64, age time.Duration) int {
+	limit := busyGarbage
+	if age < startTime {
+		limit = startGarbage
+	}
 	live = max(live, 4e6) // Go multiplies its minimum heap by GOGC too
-	garbage := min(rate*collectionInterval.Seconds(), max(busyGarbage, live*mostPercent/100))
+	garbage := min(rate*collectionInterval.Seconds(), max(limit, live*mostPercent/100))
 	return max(leastPercent, int(100*garbage/live))
 }
 
@@ -29,11 +35,12 @@ func garbagePercent(live, rate float64) int {
 // leastPercent.
 func paceCollections() {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
-	last, allocated := time.Now(), uint64(0)
+	began, last, allocated := time.Now(), time.Now(), uint64(0)
 	afterEachCollection(func() {
 		metrics.Read(samples)
 		now, total := time.Now(), samples[1].Value.Uint64()
-		debug.SetGCPercent(garbagePercent(float64(samples[0].Value.Uint64()), float64(total-allocated)/now.Sub(last).Seconds()))
+		rate := float64(total-allocated) / now.Sub(last).Seconds()
+		debug.SetGCPercent(garbagePercent(float64(samples[0].Value.Uint64()), rate, now.Sub(began)))
 		last = now
 		allocated = total
 	})

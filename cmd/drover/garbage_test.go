@@ -4,20 +4,23 @@ import (
 	"runtime"
 	"sync/atomic"
 	"testing"
+	"time"
 )
 
 func TestGarbagePercent(t *testing.T) {
 	for name, c := range map[string]struct {
 		live, rate float64
+		age        time.Duration
 		want       int
 	}{
-		"at rest":                {200e6, 0.1e6, 10},
-		"a few rollouts":         {20e6, 1e6, 150},
-		"many rollouts":          {20e6, 50e6, 320},
-		"the heap is large":      {300e6, 50e6, 50},
-		"nothing is in the heap": {0, 50e6, 1600},
+		"at rest":                {200e6, 0.1e6, time.Hour, 10},
+		"a few rollouts":         {20e6, 1e6, time.Hour, 150},
+		"many rollouts":          {20e6, 50e6, time.Hour, 320},
+		"the caches fill":        {20e6, 50e6, time.Second, 80},
+		"the heap is large":      {900e6, 50e6, time.Hour, 20},
+		"nothing is in the heap": {0, 50e6, time.Hour, 1600},
 	} {
-		if got := garbagePercent(c.live, c.rate); got != c.want {
+		if got := garbagePercent(c.live, c.rate, c.age); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}
