@@ -90,7 +90,7 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	f.BoolVar(&s.contention, "contention-profiling", false, "Record where goroutines block, for the profile /debug/pprof/block.")
 	f.Float32Var(&s.qps, "kube-api-qps", 100, "Maximum requests per second to the management cluster.")
 	f.IntVar(&s.burst, "kube-api-burst", 200, "Maximum burst of requests to the management cluster.")
-	f.IntVar(&s.clusters, "clustercache-concurrency", 100, "Number of workload clusters to connect to simultaneously. Probes, and attempts after a failure, do not count.")
+	f.IntVar(&s.clusters, "clustercache-concurrency", 100, "Number of workload clusters to connect to simultaneously. An attempt counts for at most 2 seconds. Probes, and attempts after a failure, do not count.")
 	f.Float32Var(&s.clusterQPS, "clustercachetracker-client-qps", 20, "Maximum requests per second to each workload cluster.")
 	f.IntVar(&s.clusterBurst, "clustercachetracker-client-burst", 30, "Maximum burst of requests to each workload cluster.")
 

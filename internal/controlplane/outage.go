@@ -36,8 +36,8 @@ const (
 	repeatQueue
 )
 
-// interval returns the time between two observations. An observation writes up to once for the control plane and once
-// for each server, so the queues stay below the default of --kube-api-qps.
+// interval returns the time between two observations. The first observation of an outage writes the status of the
+// control plane and of each server.
 func (q outageQueue) interval() time.Duration {
 	if q == newsQueue {
 		return 40 * time.Millisecond

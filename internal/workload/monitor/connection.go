@@ -18,6 +18,9 @@ import (
 // probeTimeout is the time for a probe on an open connection.
 const probeTimeout = 5 * time.Second
 
+// longestTurn is how long an attempt to connect counts for the limit.
+const longestTurn = 2 * time.Second
+
 // connection is an API server that has responded to a kubeconfig.
 type connection struct {
 	config *rest.Config
@@ -92,9 +95,10 @@ func dial(ctx context.Context, config *rest.Config) (*connection, error) {
 	return c, nil
 }
 
-// ask sends a probe. The request needs valid credentials, but not etcd.
+// ask sends a probe. The request needs valid credentials, but not etcd. Cluster API asks for "/", whose reply
+// lists all APIs.
 func (c *connection) ask(ctx context.Context, timeout time.Duration) error {
-	_, err := c.probes.Get().AbsPath("/").SetHeader("Accept", "application/json").Timeout(timeout).DoRaw(ctx)
+	_, err := c.probes.Get().AbsPath("/version").SetHeader("Accept", "application/json").Timeout(timeout).DoRaw(ctx)
 	return err
 }
 

@@ -5,6 +5,7 @@ package monitor
 import (
 	"context"
 	"fmt"
+	"runtime/debug"
 	"sync"
 	"time"
 
@@ -219,11 +220,21 @@ func (m *Monitor) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result,
 	}
 	m.update(key, func(c *contact) { c.isAsked = true })
 	go func() {
+		defer m.queue.Add(req) // that reconcile also forgets a cluster that was deleted meanwhile
+		defer m.update(key, func(c *contact) { c.isAsked = false })
+		defer m.survive(ctx, key)
 		m.ask(ctx, cluster, before)
-		m.update(key, func(c *contact) { c.isAsked = false })
-		m.queue.Add(req) // that reconcile also forgets a cluster that was deleted meanwhile
 	}()
 	return ctrl.Result{}, nil
+}
+
+// survive counts a panic as a failure of one cluster, as controller-runtime does in a reconcile.
+func (m *Monitor) survive(ctx context.Context, cluster client.ObjectKey) {
+	if cause := recover(); cause != nil {
+		err := fmt.Errorf("panic: %v", cause)
+		ctrl.LoggerFrom(ctx).Error(err, "Failed to ask the workload cluster", "stack", string(debug.Stack()))
+		m.update(cluster, func(c *contact) { c.record(err) })
+	}
 }
 
 // ask connects to a cluster or probes the connection, and reports what has changed.
@@ -235,9 +246,7 @@ func (m *Monitor) ask(ctx context.Context, cluster *clusterv1.Cluster, before co
 	case before.Failures > 0: // the attempts of an outage are distributed already, and must not delay a new cluster
 		m.connect(ctx, key)
 	default:
-		m.connecting <- struct{}{}
-		m.connect(ctx, key)
-		<-m.connecting
+		m.connectInTurn(ctx, key)
 	}
 	after := m.contactOf(key)
 	showConnection(key, after.connection != nil)
@@ -250,6 +259,16 @@ func (m *Monitor) ask(ctx context.Context, cluster *clusterv1.Cluster, before co
 	case before.Failures > 0 && after.Failures == 0:
 		m.Recovered(ctx, key)
 	}
+}
+
+// connectInTurn limits the simultaneous attempts. After a restart, unreachable clusters have no failure yet, so an attempt
+// that gets no answer makes room for the next one.
+func (m *Monitor) connectInTurn(ctx context.Context, cluster client.ObjectKey) {
+	m.connecting <- struct{}{}
+	leave := sync.OnceFunc(func() { <-m.connecting })
+	defer leave()
+	defer time.AfterFunc(longestTurn, leave).Stop()
+	m.connect(ctx, cluster)
 }
 
 // covers reports whether a Cluster needs a connection. A Cluster that was not found is empty.

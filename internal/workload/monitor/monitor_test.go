@@ -245,6 +245,37 @@ func TestNoClusterWaitsForTheTimeoutsOfOthers(t *testing.T) {
 	})
 }
 
+func TestAfterARestartSilentClustersMakeRoom(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.isSilent.Store(true)
+		for i := range 2 {
+			w.queue.Add(ctrl.Request{NamespacedName: client.ObjectKey{Namespace: key.Namespace, Name: fmt.Sprint("other", i)}})
+		}
+		w.now()
+		time.Sleep(longestTurn + time.Millisecond)
+		w.isSilent.Store(false)
+		time.Sleep(longestTurn)
+		w.Expect(w.now()).To(Equal(1), "the third cluster is connected, and the others still wait for their timeouts")
+
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		for cluster := range w.clusters {
+			w.forget(cluster)
+		}
+	})
+}
+
+func TestAPanicIsAFailureOfOneCluster(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.Kubeconfigs = nil
+		w.now()
+		w.Expect(w.Probes(key).Failures).To(Equal(1))
+		w.Kubeconfigs = kubeconfigs{w}
+		w.next()
+		w.Expect(w.problem()).To(Succeed())
+	})
+}
+
 func TestAClusterThatIsDeletedDuringAProbeIsForgotten(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.now()
