@@ -3,13 +3,13 @@
 package unset
 
 import (
-	"bytes"
 	"encoding/json"
 	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
@@ -33,27 +33,27 @@ func Drop(raw []byte, kind any) ([]byte, error) {
 	if err := utiljson.Unmarshal(raw, &object); err != nil {
 		return nil, err
 	}
-	before, err := json.Marshal(object)
-	if err != nil {
-		return nil, err
-	}
-	if spec, known := fieldOf(reflect.TypeOf(kind).Elem(), "spec"); known {
-		if refusal := emptyLimits(field.NewPath("spec"), object["spec"], spec.Type); len(refusal) > 0 {
-			return nil, refusal
-		}
-		object["spec"] = clean(object["spec"], spec.Type)
-		if refusal := wrongTypes(field.NewPath("spec"), object["spec"], spec.Type); len(refusal) > 0 {
-			return nil, refusal
-		}
-		if object["spec"] == nil {
-			delete(object, "spec")
-		}
-	}
-	after, err := json.Marshal(object)
-	if bytes.Equal(before, after) {
+	spec, isKnown := fieldOf(reflect.TypeOf(kind).Elem(), "spec")
+	before, exists := object["spec"]
+	if !isKnown || !exists {
 		return raw, nil
 	}
-	return after, err
+	if refusal := emptyLimits(field.NewPath("spec"), before, spec.Type); len(refusal) > 0 {
+		return nil, refusal
+	}
+	after := clean(runtime.DeepCopyJSONValue(before), spec.Type)
+	if refusal := wrongTypes(field.NewPath("spec"), after, spec.Type); len(refusal) > 0 {
+		return nil, refusal
+	}
+	switch {
+	case after == nil:
+		delete(object, "spec")
+	case reflect.DeepEqual(before, after):
+		return raw, nil
+	default:
+		object["spec"] = after
+	}
+	return json.Marshal(object)
 }
 
 // clean removes what is unset in a value of a type. The API server also removes null, but not in a server-side apply.

@@ -35,6 +35,7 @@ func dropUnset(scheme *runtime.Scheme, body []byte) ([]byte, error) {
 	if err := json.Unmarshal(body, &review); err != nil || review.Request == nil {
 		return body, err
 	}
+	isChanged := false
 	for i := range review.Request.Objects {
 		object := &review.Request.Objects[i]
 		gvk, err := serializer.DefaultMetaFactory.Interpret(object.Raw)
@@ -45,9 +46,15 @@ func dropUnset(scheme *runtime.Scheme, body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if object.Raw, err = unset.Drop(object.Raw, kind); err != nil {
+		cleaned, err := unset.Drop(object.Raw, kind)
+		if err != nil {
 			return nil, err
 		}
+		isChanged = isChanged || !bytes.Equal(cleaned, object.Raw)
+		object.Raw = cleaned
+	}
+	if !isChanged {
+		return body, nil
 	}
 	return json.Marshal(review)
 }
