@@ -38,9 +38,8 @@ type reported struct {
 	observed, published time.Time
 	// deletion is the time of the first report about the deletion of the control plane, zero before.
 	deletion time.Time
-	// queuedUntil is the time of the next observation while an unreachable cluster waits, zero otherwise.
-	queuedUntil time.Time
-	queue       outageQueue
+	// places are the times that the control plane has got in each outageQueue, zero for none.
+	places [2]time.Time
 	// unreachable is true if the cluster did not respond to the last observation.
 	unreachable bool
 	// outage is true if the cluster responded neither to the last observation nor to the probe before.

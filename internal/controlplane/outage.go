@@ -24,6 +24,8 @@ const (
 	outageWorkers = 200
 	// takenRetry is the time until the next attempt if the other controller is reconciling a control plane.
 	takenRetry = 250 * time.Millisecond
+	// placeKept is how long a place in a queue can be used after its time. An older one is left from an earlier outage.
+	placeKept = time.Minute
 )
 
 // outageQueue distributes the observations of unreachable clusters over time, in the order of arrival.

@@ -23,18 +23,18 @@ func (r *Reconciler) untilObservation(s *scope.Scope, now time.Time) time.Durati
 		now: now, starting: awaitsUpkeep(s, last) || r.awaitsConnection(s),
 		outage: r.hasOutage(s), urgent: isUrgent(s), queueInterval: queue.interval(),
 	}
-	if last.queue == queue {
-		in.queuedUntil = last.queuedUntil
+	if place := last.places[queue]; now.Sub(place) < placeKept {
+		in.queuedUntil = place
 	}
 	r.outageQueues.mu.Lock()
 	defer r.outageQueues.mu.Unlock()
 	in.queueEnd = r.outageQueues.ends[queue]
 	out := next(in)
 	r.outageQueues.ends[queue] = out.queueEnd
-	r.memory.update(key, func(m *reported) {
-		m.queue = queue
-		m.queuedUntil = out.queuedUntil
-	})
+	// A place that has not come yet is kept. Clusters that come and go would otherwise lengthen the queues without end.
+	if !in.queuedUntil.After(now) {
+		r.memory.update(key, func(m *reported) { m.places[queue] = out.queuedUntil })
+	}
 	return out.after
 }
 

@@ -68,6 +68,25 @@ func TestNewsDoNotWaitForKnownOutages(t *testing.T) {
 	g.Expect(waitInOutageQueue(t, r, runningControlPlane("999"), now)).To(Equal(80*time.Millisecond), "an outage ends")
 }
 
+func TestAFlappingNetworkDoesNotLengthenTheQueues(t *testing.T) {
+	g, r, now := NewWithT(t), &Reconciler{Clusters: failedProbes(1)}, time.Now()
+	for i := range 1000 {
+		if i%2 == 0 {
+			r.rememberOutage(runningControlPlane(strconv.Itoa(i)), unobserved)
+		}
+	}
+	for flap := range 100 {
+		r.Clusters = failedProbes(flap % 2)
+		now = now.Add(5 * time.Second)
+		for i := range 1000 {
+			g.Expect(waitInOutageQueue(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(BeNumerically("<=", 50*time.Second))
+		}
+	}
+	now = now.Add(time.Hour)
+	g.Expect(waitInOutageQueue(t, r, runningControlPlane("1"), now)).To(BeZero())
+	g.Expect(waitInOutageQueue(t, r, runningControlPlane("3"), now)).To(Equal(40*time.Millisecond), "the place of the last outage is gone")
+}
+
 // The manager of the tests has four workers.
 func TestAnOutageOccupiesNoWorkerOfOtherClusters(t *testing.T) {
 	var hanging atomic.Int32
@@ -191,7 +210,10 @@ func TestUrgentWorkIsNotQueued(t *testing.T) {
 func waitInOutageQueue(t *testing.T, r *Reconciler, s *scope.Scope, now time.Time) time.Duration {
 	t.Helper()
 	after := r.untilObservation(s, now)
-	queuedUntil := max(0, r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).queuedUntil.Sub(now))
+	if after == 0 {
+		return 0
+	}
+	queuedUntil := r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).places[r.outageQueueOf(s)].Sub(now)
 	NewWithT(t).Expect(after).To(Equal(min(queuedUntil, unreachableInterval)))
 	return queuedUntil
 }
