@@ -97,6 +97,10 @@ func TestEtcdIsNotCheckedDuringAReconcile(t *testing.T) {
 
 	upkeepAfterRest()
 	w.g.Expect(checks.count).To(Equal(1), "the control plane is at rest again")
+
+	r.Clusters = failedProbes(1)
+	upkeepAfterRest()
+	w.g.Expect(checks.count).To(Equal(1), "the check would wait for its timeout")
 }
 
 // Upkeep checks before each of its steps whether the control plane was paused.

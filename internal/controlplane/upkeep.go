@@ -67,7 +67,8 @@ func (r *Reconciler) ReconcileUpkeep(ctx context.Context, req ctrl.Request) (ctr
 		wake(ctx, r.watches.woken, req.NamespacedName)
 	}
 	r.reportUpkeep(ctx, s, before.upkeep, after.upkeep)
-	if now.Sub(after.observed) >= upkeepInterval/2 { // an event also triggers an observation
+	// An event also triggers an observation, and so does an outage.
+	if now.Sub(after.observed) >= upkeepInterval/2 && !r.probeFailed(s) {
 		r.checkEtcd(ctx, s, after.members)
 	}
 	again := after.upkeep.retry(now)

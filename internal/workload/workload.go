@@ -67,6 +67,9 @@ const MostServers = 100
 // ErrNotConnected means that there is no connection to the workload cluster.
 var ErrNotConnected = errors.New("no connection to the workload cluster")
 
+// ErrNoAnswer is an ErrNotConnected whose last attempt has reached no server. Another attempt would wait for its timeout.
+var ErrNoAnswer = fmt.Errorf("%w", ErrNotConnected)
+
 // Probes are the results of the health probes of a workload cluster. An attempt to connect counts as a probe.
 type Probes struct {
 	// Last and LastSuccess are zero for never.

@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // Kubeconfigs tries kubeconfigs of workload clusters.
@@ -189,7 +190,8 @@ func (c choice) isLockedOut(ctx context.Context) bool {
 	if !c.lockOutTries.due(s.Cluster.UID, now) {
 		return false
 	}
-	if connection, _ := c.connected(ctx, s); connection != nil {
+	// In a large outage, the attempts would occupy all workers of the upkeep.
+	if _, err := c.Nodes.GetUncachedClient(ctx, s.ClusterKey()); err == nil || errors.Is(err, workload.ErrNoAnswer) {
 		return false
 	}
 	if lacksName(c.Kubeconfigs.Try(ctx, c.current)) {

@@ -245,6 +245,22 @@ func TestCurrentKubeconfigOfAConnectedClusterIsNotTried(t *testing.T) {
 	m.Expect(m.requests.Load()).To(Equal(before))
 }
 
+// silentClusters reach no server.
+type silentClusters struct{}
+
+func (silentClusters) GetUncachedClient(context.Context, client.ObjectKey) (client.Client, error) {
+	return nil, workload.ErrNoAnswer
+}
+
+func TestCurrentKubeconfigOfASilentClusterIsNotTried(t *testing.T) {
+	m := newMoving(t)
+	m.Nodes = silentClusters{}
+	m.lockOutTries.next = nil
+	before := m.requests.Load()
+	m.Expect(m.kubeconfig(t.Context(), m.s)).To(Succeed())
+	m.Expect(m.requests.Load()).To(Equal(before))
+}
+
 func TestAnEndpointThatIsNoHostChangesNothing(t *testing.T) {
 	for _, host := range []string{newHost + " ", newHost + ":6443", newHost + "," + oldHost, "https://" + newHost} {
 		m := newMoving(t)

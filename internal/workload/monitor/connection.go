@@ -95,10 +95,9 @@ func dial(ctx context.Context, config *rest.Config) (*connection, error) {
 	return c, nil
 }
 
-// ask sends a probe. The request needs valid credentials, but not etcd. Cluster API asks for "/", whose reply
-// lists all APIs.
+// ask sends a probe. The request needs valid credentials, but not etcd.
 func (c *connection) ask(ctx context.Context, timeout time.Duration) error {
-	_, err := c.probes.Get().AbsPath("/version").SetHeader("Accept", "application/json").Timeout(timeout).DoRaw(ctx)
+	_, err := c.probes.Get().AbsPath("/").SetHeader("Accept", "application/json").Timeout(timeout).DoRaw(ctx)
 	return err
 }
 

@@ -4,12 +4,15 @@ package monitor
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net"
 	"runtime/debug"
 	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
@@ -80,6 +83,8 @@ type contact struct {
 	// newKubeconfig is true if the Secret has changed since the last attempt to connect.
 	newKubeconfig bool
 	atRest        bool
+	// hasNoAnswer is true if the last probe or attempt to connect has reached no server.
+	hasNoAnswer bool
 	// isAsked is true during a probe or an attempt to connect.
 	isAsked bool
 }
@@ -105,6 +110,7 @@ func (c contact) isWithheld() bool { return c.Failures >= withheldAfter }
 func (c *contact) record(err error) {
 	c.Last = time.Now()
 	c.Failures++
+	c.hasNoAnswer = utilnet.IsTimeout(err) || errors.As(err, new(*net.OpError))
 	if err == nil {
 		c.LastSuccess = c.Last
 		c.Failures = 0
@@ -167,13 +173,17 @@ func (m *Monitor) Probes(cluster client.ObjectKey) workload.Probes {
 
 // usable returns the connection of a cluster. The error becomes part of the status, and therefore contains no number.
 func (m *Monitor) usable(cluster client.ObjectKey) (*connection, error) {
-	switch c := m.contactOf(cluster); {
+	c, missing := m.contactOf(cluster), workload.ErrNotConnected
+	if c.hasNoAnswer {
+		missing = workload.ErrNoAnswer
+	}
+	switch {
 	case c.refusal != "":
 		return nil, fmt.Errorf("%w: %w", workload.ErrNotConnected, workload.Refusal(c.refusal))
 	case c.connection == nil:
-		return nil, workload.ErrNotConnected
+		return nil, missing
 	case c.isWithheld():
-		return nil, fmt.Errorf("%w: the last health probes failed", workload.ErrNotConnected)
+		return nil, fmt.Errorf("%w: the last health probes failed", missing)
 	default:
 		return c.connection, nil
 	}

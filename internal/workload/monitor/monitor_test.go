@@ -265,6 +265,21 @@ func TestAfterARestartSilentClustersMakeRoom(t *testing.T) {
 	})
 }
 
+func TestNoAnswerDiffersFromABadAnswer(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.isSilent.Store(true)
+		w.now()
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		w.Expect(w.problem()).To(MatchError(workload.ErrNoAnswer))
+		w.Expect(w.problem()).To(MatchError(workload.ErrNotConnected))
+		w.isSilent.Store(false)
+		w.answer("a", http.StatusForbidden)
+		w.now()
+		w.Expect(w.problem()).To(BeIdenticalTo(workload.ErrNotConnected))
+	})
+}
+
 func TestAPanicIsAFailureOfOneCluster(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.Kubeconfigs = nil

@@ -35,7 +35,7 @@ func (c *requests) count(r *http.Request) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if r.URL.Path == "/" || r.URL.Path == "/version" {
+	if r.URL.Path == "/" {
 		c.probes++
 		return
 	}
