@@ -240,7 +240,8 @@ func mostUrgent(problems []Verdict) Verdict {
 func (j *judge) lastVerdictHolds() bool {
 	retries := j.Decision.Action != nil && j.Decision.Rule == j.Last.Rule && j.Last.Cause == model.CauseFailing
 	isInterrupted := isTask(j.Last.Cause) && j.awaitsConnection()
-	return j.Last.State == NeedsOperator && (retries || isInterrupted || j.lostContact())
+	isHidden := j.lostContact() && !j.Last.IsRefusal() // the kubeconfig is checked also in an outage
+	return j.Last.State == NeedsOperator && (retries || isInterrupted || isHidden)
 }
 
 func (j *judge) withoutProblem(concerns []concern) Verdict {

@@ -302,6 +302,8 @@ func TestARefusalNeedsAnOperatorAtOnce(t *testing.T) {
 	g.Expect(meta.FindStatusCondition(status.Conditions, controlplanev1.EtcdClusterHealthyCondition)).To(HaveField("Message", p.Cluster.Refusal))
 	g.Expect(meta.IsStatusConditionTrue(status.Conditions, controlplanev1.AvailableCondition)).To(BeTrue(), "as at the start of any outage")
 	p.expect(time.Second, "Unreachable")
+	p.Cluster.Refusal = "" // the Secret is valid again, and the outage goes on
+	p.expect(time.Second, "Progressing")
 	observed.Now = p.Now
 	p.Observation = observed
 	p.expect(time.Second, "Settled")

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -126,7 +127,7 @@ func TestUnreachableClusterDoesNotRespond(t *testing.T) {
 	f, config := startCluster(t)
 	nodes := kubernetes.NewForConfigOrDie(config).CoreV1().Nodes()
 	g.Expect(f.Reach("c", false)).To(Succeed())
-	member, err := net.Dial("tcp", fmt.Sprintf("%s:%d", f.Endpoint("c").Next(), etcdPort))
+	member, err := net.Dial("tcp", netip.AddrPortFrom(f.Endpoint("c").Next(), etcdPort).String())
 	g.Expect(err).NotTo(HaveOccurred(), "a refused connection would cost a client no time")
 	g.Expect(member.Close()).To(Succeed())
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
