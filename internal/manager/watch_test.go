@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -17,7 +16,6 @@ import (
 
 	. "github.com/onsi/gomega"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/api/apitesting/fuzzer"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metafuzzer "k8s.io/apimachinery/pkg/apis/meta/fuzzer"
@@ -79,14 +77,11 @@ func eventsOf(t testing.TB, open func() (watch.Interface, error)) (all []watch.E
 
 // randomEvents returns a stream of objects in which every field can have a value.
 func randomEvents(t testing.TB, kind schema.GroupVersionKind, empty runtime.Object, n int) string {
-	rawJSON := func(serializer.CodecFactory) []any {
-		return []any{
-			func(value *apiextensionsv1.JSON, _ randfill.Continue) { value.Raw = []byte(`["a",{"b":1.5}]`) },
-			func(value *metav1.FieldsV1, _ randfill.Continue) { value.SetRawBytes([]byte(`{"f:spec":{}}`)) },
-		}
-	}
-	filler := fuzzer.FuzzerFor(fuzzer.MergeFuzzerFuncs(metafuzzer.Funcs, rawJSON), rand.NewSource(1), serializer.NewCodecFactory(runtime.NewScheme()))
-	filler.NilChance(0.2).MaxDepth(14) // a ClusterClass has recursive types
+	filler := randfill.NewWithSeed(1).Funcs(metafuzzer.Funcs(serializer.NewCodecFactory(runtime.NewScheme()))...).Funcs(
+		func(value *apiextensionsv1.JSON, _ randfill.Continue) { value.Raw = []byte(`["a",{"b":1.5}]`) },
+		func(value *metav1.FieldsV1, _ randfill.Continue) { value.SetRawBytes([]byte(`{"f:spec":{}}`)) },
+	)
+	filler.NilChance(0.2).NumElements(0, 1).MaxDepth(14) // a ClusterClass has recursive types
 	var stream strings.Builder
 	for range n {
 		object := empty.DeepCopyObject()
