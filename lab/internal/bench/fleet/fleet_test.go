@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -137,6 +138,19 @@ func TestUnreachableClusterDoesNotRespond(t *testing.T) {
 	g.Expect(f.Reach("c", true)).To(Succeed())
 	_, err = nodes.List(t.Context(), metav1.ListOptions{})
 	g.Expect(err).NotTo(HaveOccurred())
+}
+
+func TestAnOutageKeepsNoAbandonedConnection(t *testing.T) {
+	g := NewWithT(t)
+	f, config := startCluster(t)
+	g.Expect(f.Reach("c", false)).To(Succeed())
+	defer func() { g.Expect(f.Reach("c", true)).To(Succeed()) }()
+	conn, err := net.Dial("tcp", strings.TrimPrefix(config.Host, "https://"))
+	g.Expect(err).NotTo(HaveOccurred())
+	defer func() { _ = conn.Close() }()
+	g.Expect(conn.(*net.TCPConn).CloseWrite()).To(Succeed())
+	g.Expect(conn.SetDeadline(time.Now().Add(time.Minute))).To(Succeed())
+	g.Expect(io.ReadAll(conn)).To(BeEmpty())
 }
 
 // The clock of this test is simulated.

@@ -3,6 +3,7 @@ package fleet
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"net"
 	"net/netip"
 	"sync"
@@ -13,7 +14,7 @@ import (
 const etcdPort = 2379
 
 // Reach makes a cluster reachable or unreachable. An unreachable cluster accepts connections, also at the port of etcd,
-// and neither reads nor sends data. A client therefore waits until its timeout, as it does if a network is down.
+// and sends no data. A client therefore waits until its timeout, as it does if a network is down.
 func (f *Fleet) Reach(name string, reachable bool) error {
 	f.mu.RLock()
 	c, ok := f.clusters[name]
@@ -57,11 +58,23 @@ func (g gate) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if c, err := g.fleet.at(conn.LocalAddr().String()); err == nil && c.started.Load() {
+		switch c, err := g.fleet.at(conn.LocalAddr().String()); {
+		case err != nil || !c.started.Load():
+			_ = conn.Close()
+		case !c.traffic.TryRLock():
+			go ignore(conn)
+		default:
+			c.traffic.RUnlock()
 			return withLatency(gated{conn, &c.traffic}, g.fleet.options.Latency), nil
 		}
-		_ = conn.Close()
 	}
+}
+
+// ignore sends nothing until the client gives up. If the attempts of a long outage stayed open, the process would run
+// out of files, and reachable clusters could accept no connection either.
+func ignore(conn net.Conn) {
+	_, _ = io.Copy(io.Discard, conn)
+	_ = conn.Close()
 }
 
 type gated struct {
