@@ -12,7 +12,9 @@ import (
 const (
 	collectionInterval = 30 * time.Second
 	// leastPercent and mostPercent limit the garbage, as GOGC does.
-	leastPercent, mostPercent = 10, 20
+	leastPercent, mostPercent = 5, 20
+	// A manager that needs no more than idlePercent returns its free memory to Linux.
+	idlePercent = 10
 	// busyGarbage is the number of bytes that a small heap may have instead of mostPercent.
 	busyGarbage = 64e6
 	// startGarbage applies instead while the caches fill. Their objects stay, and so would the gaps between them.
@@ -36,11 +38,18 @@ func garbagePercent(live, rate float64, age time.Duration) int {
 func paceCollections() {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	began, last, allocated := time.Now(), time.Now(), uint64(0)
+	wasIdle := false
 	afterEachCollection(func() {
 		metrics.Read(samples)
 		now, total := time.Now(), samples[1].Value.Uint64()
 		rate := float64(total-allocated) / now.Sub(last).Seconds()
-		debug.SetGCPercent(garbagePercent(float64(samples[0].Value.Uint64()), rate, now.Sub(began)))
+		percent := garbagePercent(float64(samples[0].Value.Uint64()), rate, now.Sub(began))
+		debug.SetGCPercent(percent)
+		isIdle := percent <= idlePercent
+		if isIdle && !wasIdle {
+			debug.FreeOSMemory() // Go would keep a tenth more than it needs
+		}
+		wasIdle = isIdle
 		last = now
 		allocated = total
 	})

@@ -13,7 +13,7 @@ func TestGarbagePercent(t *testing.T) {
 		age        time.Duration
 		want       int
 	}{
-		"at rest":                {200e6, 0.1e6, time.Hour, 10},
+		"at rest":                {200e6, 0.1e6, time.Hour, 5},
 		"a few rollouts":         {20e6, 1e6, time.Hour, 150},
 		"many rollouts":          {20e6, 50e6, time.Hour, 320},
 		"the caches fill":        {20e6, 50e6, time.Second, 80},
