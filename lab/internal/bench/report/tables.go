@@ -58,9 +58,9 @@ func (d Data) Growth() []Run {
 	return slices.DeleteFunc(d.runs(), func(run Run) bool { return !run.plain() })
 }
 
-// Outage returns the largest run with a complete outage, or nil.
-func (d Data) Outage() *Run {
-	return lastOf(slices.DeleteFunc(d.Growth(), func(run Run) bool { return !run.Complete(bench.Reconnect) }))
+// Largest returns the largest run with a phase, or nil.
+func (d Data) Largest(phase bench.Phase) *Run {
+	return lastOf(slices.DeleteFunc(d.Growth(), func(run Run) bool { return !run.Complete(phase) }))
 }
 
 // Published returns the runs from which the page has figures.
