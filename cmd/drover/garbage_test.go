@@ -1,7 +1,10 @@
 package main
 
 import (
+	"os"
+	"os/exec"
 	"runtime"
+	"runtime/metrics"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -35,5 +38,39 @@ func TestEachCollectionIsFollowed(t *testing.T) {
 			t.Fatalf("%d calls after %d collections", calls.Load(), collections)
 		}
 		runtime.GC()
+	}
+}
+
+// Returning memory needs a collection, after which the manager is still idle. That must not begin a loop.
+func TestAnIdleManagerReturnsItsFreeMemoryOnce(t *testing.T) {
+	const alone = "DROVER_TEST_PACES_COLLECTIONS"
+	if os.Getenv(alone) == "" { // the pacing of a process never ends
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), alone+"=1")
+		if output, err := child.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, output)
+		}
+		return
+	}
+	heap := make([]byte, 400e6)
+	defer runtime.KeepAlive(heap)
+	paceCollections()
+	forced := []metrics.Sample{{Name: "/gc/cycles/forced:gc-cycles"}}
+	var own, returns uint64
+	collect := func() {
+		runtime.GC()
+		own++
+		time.Sleep(50 * time.Millisecond)
+		metrics.Read(forced)
+		returns = max(forced[0].Value.Uint64(), own) - own
+	}
+	for returns == 0 && own < 100 {
+		collect()
+	}
+	for range 5 {
+		collect()
+	}
+	if returns != 1 {
+		t.Errorf("memory is returned %d times, want once", returns)
 	}
 }
