@@ -9,6 +9,8 @@ type figure struct {
 	value func(bench.Usage) float64
 	// timed is true for durations, which depend on other work of the computer.
 	timed bool
+	// needsFullRest is true for a value to which the periodic checks add.
+	needsFullRest bool
 }
 
 func seconds(u bench.Usage) float64    { return u.Seconds }
@@ -33,9 +35,9 @@ func figures(clusters int) []figure {
 	all := []figure{
 		{phase: bench.Rest, name: "memory (MB)", value: memory},
 		{phase: bench.Rest, name: "memory, with binaries (MB)", value: bench.Usage.Megabytes},
-		{phase: bench.Rest, name: "CPU (millicores)", value: millicores},
+		{phase: bench.Rest, name: "CPU (millicores)", value: millicores, needsFullRest: true},
 		{phase: bench.Rest, name: "health probes, per cluster and hour", value: hourly(probes)},
-		{phase: bench.Rest, name: "other requests to workload clusters, per cluster and hour", value: hourly(workload)},
+		{phase: bench.Rest, name: "other requests to workload clusters, per cluster and hour", value: hourly(workload), needsFullRest: true},
 		{phase: bench.Restart, name: "memory (MB)", value: memory},
 		{phase: bench.Restart, name: "CPU time (s)", value: cpu},
 	}

@@ -75,6 +75,15 @@ func TestOnlyComparableResultsShareATable(t *testing.T) {
 	g.Expect(data.Comparison().Table()).To(BeEmpty())
 }
 
+func TestAShortRestGivesNoIdleCPU(t *testing.T) {
+	g := NewWithT(t)
+	run := Run{Drover: result("drover", 50, 100e6), KCP: result("kcp", 50, 200e6)}
+	cpu := HaveField("Name", "CPU (millicores)")
+	g.Expect(run.IdleTable()).To(ContainElement(cpu))
+	run.Drover.Rest = time.Minute
+	g.Expect(run.IdleTable()).NotTo(ContainElement(cpu))
+}
+
 func TestMemoryLimit(t *testing.T) {
 	// The maxima are 300 and 600 MB. A quarter more is 358 and 715 MiB.
 	NewWithT(t).Expect(Run{Drover: result("drover", 50, 300e6)}.MemoryLimits()).To(Equal([2]int{384, 768}))

@@ -126,7 +126,7 @@ func (r Row) Ratio() string {
 func (r Run) rows() []Row {
 	var rows []Row
 	for _, f := range figures(r.Drover.Clusters) {
-		if r.Complete(f.phase) {
+		if r.Complete(f.phase) && (!f.needsFullRest || r.HasFullRest()) {
 			rows = append(rows, Row{
 				Phase: phaseNames[f.phase], Name: f.name, Drover: f.value(r.Drover.Phases[f.phase]), KCP: f.value(r.KCP.Phases[f.phase]),
 				timed: f.timed, atRest: f.phase == bench.Rest || f.phase == bench.Restart,
