@@ -13,40 +13,47 @@ const (
 	collectionInterval = 30 * time.Second
 	// leastPercent and mostPercent limit the garbage, as GOGC does.
 	leastPercent, mostPercent = 5, 20
-	// A manager that needs no more than idlePercent returns its free memory to Linux.
+	// A manager that needs no more than idlePercent is idle.
 	idlePercent = 10
-	// busyGarbage is the number of bytes that a small heap may have instead of mostPercent.
-	busyGarbage = 64e6
+	// idleGarbage and busyGarbage are the numbers of bytes that a small heap may have instead.
+	idleGarbage, busyGarbage = 10e6, 64e6
 	// startGarbage applies instead while the caches fill. Their objects stay, and so would the gaps between them.
 	startGarbage, startTime = 16e6, time.Minute
 )
 
 // garbagePercent returns GOGC for a heap whose live objects need some bytes, and a rate of
 // allocations in bytes per second.
-func garbagePercent(live, rate float64, age time.Duration) int {
+func garbagePercent(live, rate float64, age time.Duration) (percent int, isIdle bool) {
 	limit := busyGarbage
 	if age < startTime {
 		limit = startGarbage
 	}
 	live = max(live, 4e6) // Go multiplies its minimum heap by GOGC too
-	garbage := min(rate*collectionInterval.Seconds(), max(limit, live*mostPercent/100))
-	return max(leastPercent, int(100*garbage/live))
+	needed := rate * collectionInterval.Seconds()
+	least := max(idleGarbage, live*leastPercent/100)
+	most := max(limit, live*mostPercent/100)
+	garbage := max(least, min(needed, most))
+	return int(100 * garbage / live), needed <= max(idleGarbage, live*idlePercent/100)
 }
 
-// paceCollections sets GOGC after each collection. Go collects at least every two minutes, so an idle manager returns to
-// leastPercent.
+// paceCollections sets GOGC after each collection, and returns the free memory to Linux when the work has ended.
 func paceCollections() {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	began, last, allocated := time.Now(), time.Now(), uint64(0)
 	wasIdle := false
+	// Only a collection notices that the work has ended, and Go would wait two minutes for each.
+	overdue := time.AfterFunc(collectionInterval, runtime.GC)
 	afterEachCollection(func() {
 		metrics.Read(samples)
 		now, total := time.Now(), samples[1].Value.Uint64()
 		rate := float64(total-allocated) / now.Sub(last).Seconds()
-		percent := garbagePercent(float64(samples[0].Value.Uint64()), rate, now.Sub(began))
+		percent, isIdle := garbagePercent(float64(samples[0].Value.Uint64()), rate, now.Sub(began))
 		debug.SetGCPercent(percent)
-		isIdle := percent <= idlePercent
-		if isIdle && !wasIdle {
+		switch {
+		case !isIdle:
+			overdue.Reset(collectionInterval)
+		case !wasIdle:
+			overdue.Stop()
 			debug.FreeOSMemory() // Go would keep a tenth more than it needs
 		}
 		wasIdle = isIdle

@@ -15,16 +15,19 @@ func TestGarbagePercent(t *testing.T) {
 		live, rate float64
 		age        time.Duration
 		want       int
+		isIdle     bool
 	}{
-		"at rest":                {200e6, 0.1e6, time.Hour, 5},
-		"a few rollouts":         {20e6, 1e6, time.Hour, 150},
-		"many rollouts":          {20e6, 50e6, time.Hour, 320},
-		"the caches fill":        {20e6, 50e6, time.Second, 80},
-		"the heap is large":      {900e6, 50e6, time.Hour, 20},
-		"nothing is in the heap": {0, 50e6, time.Hour, 1600},
+		"at rest":                {400e6, 0.1e6, time.Hour, 5, true},
+		"a small heap at rest":   {20e6, 0.1e6, time.Hour, 50, true},
+		"many probes":            {400e6, 1e6, time.Hour, 7, true},
+		"a few rollouts":         {20e6, 1e6, time.Hour, 150, false},
+		"many rollouts":          {20e6, 50e6, time.Hour, 320, false},
+		"the caches fill":        {20e6, 50e6, time.Second, 80, false},
+		"the heap is large":      {900e6, 50e6, time.Hour, 20, false},
+		"nothing is in the heap": {0, 50e6, time.Hour, 1600, false},
 	} {
-		if got := garbagePercent(c.live, c.rate, c.age); got != c.want {
-			t.Errorf("%s: %d, want %d", name, got, c.want)
+		if got, isIdle := garbagePercent(c.live, c.rate, c.age); got != c.want || isIdle != c.isIdle {
+			t.Errorf("%s: %d and %t, want %d and %t", name, got, isIdle, c.want, c.isIdle)
 		}
 	}
 }
