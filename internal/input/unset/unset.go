@@ -3,12 +3,13 @@
 package unset
 
 import (
-	"encoding/json"
 	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -29,14 +30,19 @@ var alternatives = map[string]string{"config": "data", "data": "config"}
 // result is raw itself if nothing is unset. The error is a Refusal if an empty value can't count as not set, or if a value
 // has the wrong type.
 func Drop(raw []byte, kind any) ([]byte, error) {
-	var object map[string]any
-	if err := utiljson.Unmarshal(raw, &object); err != nil {
+	var object map[string]jsontext.Value // most of the text is metadata and status, which are not decoded
+	if err := json.Unmarshal(raw, &object); err != nil {
 		return nil, err
 	}
 	spec, isKnown := fieldOf(reflect.TypeOf(kind).Elem(), "spec")
-	before, exists := object["spec"]
+	text, exists := object["spec"]
 	if !isKnown || !exists {
 		return raw, nil
+	}
+	var before any
+	err := utiljson.Unmarshal(text, &before)
+	if err != nil {
+		return nil, err
 	}
 	if refusal := emptyLimits(field.NewPath("spec"), before, spec.Type); len(refusal) > 0 {
 		return nil, refusal
@@ -51,9 +57,11 @@ func Drop(raw []byte, kind any) ([]byte, error) {
 	case reflect.DeepEqual(before, after):
 		return raw, nil
 	default:
-		object["spec"] = after
+		if object["spec"], err = utiljson.Marshal(after); err != nil {
+			return nil, err
+		}
 	}
-	return json.Marshal(object)
+	return json.Marshal(object, json.Deterministic(true))
 }
 
 // clean removes what is unset in a value of a type. The API server also removes null, but not in a server-side apply.

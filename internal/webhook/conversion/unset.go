@@ -2,13 +2,14 @@ package conversion
 
 import (
 	"bytes"
-	"encoding/json"
 	"io"
 	"net/http"
 
+	"github.com/go-json-experiment/json"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	serializer "k8s.io/apimachinery/pkg/runtime/serializer/json"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/drover-project/drover/internal/input/unset"
 )
@@ -30,6 +31,7 @@ func withoutUnset(scheme *runtime.Scheme, next http.Handler) http.Handler {
 	})
 }
 
+// dropUnset uses Go's newer JSON, because the API server converts all stored objects every few minutes.
 func dropUnset(scheme *runtime.Scheme, body []byte) ([]byte, error) {
 	var review apiextensionsv1.ConversionReview
 	if err := json.Unmarshal(body, &review); err != nil || review.Request == nil {
@@ -38,11 +40,11 @@ func dropUnset(scheme *runtime.Scheme, body []byte) ([]byte, error) {
 	isChanged := false
 	for i := range review.Request.Objects {
 		object := &review.Request.Objects[i]
-		gvk, err := serializer.DefaultMetaFactory.Interpret(object.Raw)
-		if err != nil {
+		var meta metav1.TypeMeta
+		if err := json.Unmarshal(object.Raw, &meta); err != nil {
 			return nil, err
 		}
-		kind, err := scheme.New(*gvk)
+		kind, err := scheme.New(meta.GroupVersionKind())
 		if err != nil {
 			return nil, err
 		}
@@ -56,5 +58,5 @@ func dropUnset(scheme *runtime.Scheme, body []byte) ([]byte, error) {
 	if !isChanged {
 		return body, nil
 	}
-	return json.Marshal(review)
+	return utiljson.Marshal(review)
 }
