@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
+	"k8s.io/client-go/util/workqueue"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -243,6 +244,7 @@ func TestTheEndOfAMachineIsReportedOnce(t *testing.T) {
 	for _, events := range []handler.Funcs{r.machineEvents(), r.machineEventsForUpkeep()} {
 		told := func(owners []metav1.OwnerReference) []string {
 			q, m := &names{}, &clusterv1.Machine{ObjectMeta: builder.Meta(w.Cluster, "gone")}
+			m.Labels[clusterv1.MachineControlPlaneLabel] = ""
 			m.OwnerReferences = owners
 			events.Delete(t.Context(), event.DeleteEvent{Object: m}, q)
 			return q.added
@@ -251,8 +253,25 @@ func TestTheEndOfAMachineIsReportedOnce(t *testing.T) {
 		g.Expect(told(owners)).To(ConsistOf(w.ControlPlane.Name), "a server")
 		owners[0].Name = "previous"
 		g.Expect(told(owners)).To(ConsistOf(w.ControlPlane.Name, "previous"), "a server of another control plane")
-		g.Expect(told(nil)).To(ConsistOf(w.ControlPlane.Name), "a worker")
+		g.Expect(told(nil)).To(ConsistOf(w.ControlPlane.Name), "a server without an owner")
 	}
+}
+
+func TestWorkersThatEndTogetherAreObservedOnce(t *testing.T) {
+	w := clustertest.New(t, 0)
+	r := &Reconciler{Client: w.Management, EventDelay: time.Second}
+	synctest.Test(t, func(t *testing.T) {
+		g := NewWithT(t)
+		q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
+		defer q.ShutDown()
+		for _, name := range []string{"a", "b", "c"} {
+			r.machineEvents().Delete(t.Context(), event.DeleteEvent{Object: &clusterv1.Machine{ObjectMeta: builder.Meta(w.Cluster, name)}}, q)
+			time.Sleep(r.EventDelay / 4)
+		}
+		g.Expect(q.Len()).To(BeZero())
+		time.Sleep(r.EventDelay / 2)
+		g.Expect(q.Len()).To(Equal(1))
+	})
 }
 
 func TestAShortDeletionIsReportedOnce(t *testing.T) {

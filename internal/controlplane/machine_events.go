@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/apimachinery/pkg/util/sets"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -83,6 +84,10 @@ func (r *Reconciler) machineEventsForUpkeep() handler.Funcs {
 // machineIsGone also tells a control plane about Machines that it does not control: its deletion waits for the workers,
 // and a first or restored server waits for the servers of another controller.
 func (r *Reconciler) machineIsGone(ctx context.Context, e event.DeleteEvent, q queue) {
+	if !util.IsControlPlaneMachine(e.Object.(*clusterv1.Machine)) {
+		r.enqueueClusterAfter(ctx, e.Object, r.EventDelay, q) // workers are deleted in groups
+		return
+	}
 	enqueue(q, append(ownersOf(e.Object), r.ofLabel(ctx, e.Object)...))
 }
 
