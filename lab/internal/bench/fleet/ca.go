@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"fmt"
 	"net"
 	"net/netip"
@@ -13,7 +14,8 @@ import (
 	"sigs.k8s.io/cluster-api/util/certs"
 )
 
-// issue returns a serving certificate that is valid for a year. The key of the CA is an RSA or EC key.
+// issue returns a serving certificate that is valid for the first year of its CA, so that a copy of a cluster has the
+// dates that its objects record. The key of the CA is an RSA or EC key.
 func issue(ca *certs.KeyPair, name string, address netip.Addr) (tls.Certificate, error) {
 	parent, err := certs.DecodeCertPEM(ca.Cert)
 	if err != nil {
@@ -27,13 +29,14 @@ func issue(ca *certs.KeyPair, name string, address netip.Addr) (tls.Certificate,
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	config := certs.Config{
-		CommonName: name, Usages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-		AltNames: certs.AltNames{DNSNames: []string{"localhost"}, IPs: []net.IP{address.AsSlice()}},
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: name}, DNSNames: []string{"localhost"}, IPAddresses: []net.IP{address.AsSlice()},
+		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+		NotBefore: parent.NotBefore, NotAfter: parent.NotBefore.AddDate(1, 0, 0),
 	}
-	signed, err := config.NewSignedCert(key, parent, signer)
+	signed, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("sign the certificate of %s: %w", name, err)
 	}
-	return tls.Certificate{Certificate: [][]byte{signed.Raw}, PrivateKey: key}, nil
+	return tls.Certificate{Certificate: [][]byte{signed}, PrivateKey: key}, nil
 }
