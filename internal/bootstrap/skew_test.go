@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // The spec of the control plane has the next minor version, and the servers wait for a window.
@@ -39,4 +40,16 @@ func TestNoWorkerGetsAheadOfTheServers(t *testing.T) {
 	w.patchStatus(controlPlane, func() { controlPlane.Status.Version = next })
 	w.renewed("_b_wanted='" + next + "'")
 	w.hasData("worker")
+}
+
+func TestAWorkerReadsTheServersOnce(t *testing.T) {
+	w := running(t)
+	w.server("first", nil)
+	w.worker("worker", nil)
+	w.hasData("worker")
+	r, worker := &Reconciler{Client: api, APIReader: api}, w.target("worker")
+	w.Expect(r.skew(w.ctx, worker)).To(BeNil())
+	r.APIReader = clustertest.Unreadable(api, &clusterv1.MachineList{})
+	_, _, err := r.render(w.ctx, worker)
+	w.Expect(err).NotTo(HaveOccurred())
 }

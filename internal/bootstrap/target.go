@@ -31,6 +31,8 @@ type target struct {
 	boot *boot
 	// controlPlane is what the data were rendered with.
 	controlPlane *controlplanev1.RKE2ControlPlane
+	// servers is the result of otherServers, nil before the first call.
+	servers *clusterv1.MachineList
 }
 
 // target returns the owner and the Cluster of a config, nil if one of them does not exist yet. No condition is
@@ -84,17 +86,21 @@ func (t *target) clusterName() string {
 }
 
 // otherServers returns the Machines of the cluster's other servers, sorted by name. The read bypasses the cache,
-// because a missing Machine could be the first server.
+// because a missing Machine could be the first server. A reconcile reads only once.
 func (r *Reconciler) otherServers(ctx context.Context, t *target) ([]clusterv1.Machine, error) {
+	if t.servers != nil {
+		return t.servers.Items, nil
+	}
 	list := &clusterv1.MachineList{}
 	err := r.APIReader.List(ctx, list, client.InNamespace(t.Cluster.Namespace),
 		client.MatchingLabels{clusterv1.ClusterNameLabel: t.Cluster.Name}, client.HasLabels{clusterv1.MachineControlPlaneLabel})
 	if err != nil {
 		return nil, fmt.Errorf("failed to list the servers of Cluster %s: %w", t.ClusterKey(), err)
 	}
-	servers := slices.DeleteFunc(list.Items, func(m clusterv1.Machine) bool { return t.Machine != nil && m.Name == t.Machine.Name })
-	slices.SortFunc(servers, func(a, b clusterv1.Machine) int { return strings.Compare(a.Name, b.Name) })
-	return servers, nil
+	list.Items = slices.DeleteFunc(list.Items, func(m clusterv1.Machine) bool { return t.Machine != nil && m.Name == t.Machine.Name })
+	slices.SortFunc(list.Items, func(a, b clusterv1.Machine) int { return strings.Compare(a.Name, b.Name) })
+	t.servers = list
+	return list.Items, nil
 }
 
 // controlPlane returns the control plane of the cluster: for a server the owner of its Machine, for a worker the
