@@ -26,7 +26,7 @@ import (
 
 // countWorkers counts the worker Machines and MachinePools, which must be
 // deleted before the control plane. The count is only needed during a deletion.
-// Each deleted worker triggers an observation, so the Machines come from the cache
+// Each deleted worker triggers an observation, so the count comes from the cache
 // until the cache contains no worker. Once all servers are released, no action depends
 // on the count until the last Machine is gone, and the cache is sufficient.
 func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *model.Observation) error {
@@ -47,15 +47,15 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *m
 		if allReleased(s) {
 			return nil
 		}
+		pools := &clusterv1.MachinePoolList{}
+		if err := reader.List(ctx, pools, here...); err != nil && !meta.IsNoMatchError(err) {
+			return fmt.Errorf("failed to list MachinePools of cluster %s: %w", s.ClusterKey(), err)
+		}
+		observed.Cluster.Workers += len(pools.Items)
 		if observed.Cluster.Workers > 0 {
 			break
 		}
 	}
-	pools := &clusterv1.MachinePoolList{}
-	if err := o.Live.List(ctx, pools, here...); err != nil && !meta.IsNoMatchError(err) {
-		return fmt.Errorf("failed to list MachinePools of cluster %s: %w", s.ClusterKey(), err)
-	}
-	observed.Cluster.Workers += len(pools.Items)
 	return nil
 }
 

@@ -139,3 +139,17 @@ func TestWorkersCountOnDeletion(t *testing.T) {
 	g.Expect(w.Management.Delete(t.Context(), w.ControlPlane.DeepCopy())).To(Succeed())
 	g.Expect(look(t, w, observer(w, &network{})).Cluster.Workers).To(Equal(2))
 }
+
+func TestOnlyTheAbsenceOfWorkersIsConfirmedWithoutTheCache(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	pool := &clusterv1.MachinePool{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "pool", Labels: map[string]string{clusterv1.ClusterNameLabel: "c"}}}
+	w.Create(w.Management, pool)
+	g.Expect(w.Management.Delete(t.Context(), w.ControlPlane.DeepCopy())).To(Succeed())
+	o := observer(w, &network{})
+	o.Live = clustertest.Unreadable(w.Management, &clusterv1.MachinePoolList{})
+	g.Expect(look(t, w, o).Cluster.Workers).To(Equal(1))
+
+	g.Expect(w.Management.Delete(t.Context(), pool)).To(Succeed())
+	_, err := o.Observe(t.Context(), w.Scope())
+	g.Expect(err).To(MatchError(clustertest.ErrUnreadable))
+}
