@@ -1,16 +1,17 @@
 package bootstrap
 
 import (
+	"context"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // The spec of the control plane has the next minor version, and the servers wait for a window.
@@ -47,9 +48,20 @@ func TestAWorkerReadsTheServersOnce(t *testing.T) {
 	w.server("first", nil)
 	w.worker("worker", nil)
 	w.hasData("worker")
-	r, worker := &Reconciler{Client: api, APIReader: api}, w.target("worker")
+	live := &countedLists{Reader: api}
+	r, worker := &Reconciler{Client: api, APIReader: live}, w.target("worker")
 	w.Expect(r.skew(w.ctx, worker)).To(BeNil())
-	r.APIReader = clustertest.Unreadable(api, &clusterv1.MachineList{})
 	_, _, err := r.render(w.ctx, worker)
 	w.Expect(err).NotTo(HaveOccurred())
+	w.Expect(live.lists).To(Equal(1))
+}
+
+type countedLists struct {
+	client.Reader
+	lists int
+}
+
+func (c *countedLists) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	c.lists++
+	return c.Reader.List(ctx, list, opts...)
 }
