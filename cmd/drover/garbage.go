@@ -36,17 +36,24 @@ func garbagePercent(live, rate float64, age time.Duration) (percent int, isIdle 
 	return int(100 * garbage / live), needed <= max(idleGarbage, live*idlePercent/100)
 }
 
+// averaged returns the rate of allocations in the last collectionInterval, from the previous rate and the bytes since
+// then. The probes of all clusters come within seconds, and must not count as work.
+func averaged(rate, bytes float64, elapsed time.Duration) float64 {
+	before := max(0, collectionInterval-elapsed)
+	return (rate*before.Seconds() + bytes) / (before + elapsed).Seconds()
+}
+
 // paceCollections sets GOGC after each collection, and returns the free memory to Linux when the work has ended.
 func paceCollections() {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	began, last, allocated := time.Now(), time.Now(), uint64(0)
-	wasIdle := false
+	rate, wasIdle := 0.0, false
 	// Only a collection notices that the work has ended, and Go would wait two minutes for each.
 	overdue := time.AfterFunc(collectionInterval, runtime.GC)
 	afterEachCollection(func() {
 		metrics.Read(samples)
 		now, total := time.Now(), samples[1].Value.Uint64()
-		rate := float64(total-allocated) / now.Sub(last).Seconds()
+		rate = averaged(rate, float64(total-allocated), now.Sub(last))
 		percent, isIdle := garbagePercent(float64(samples[0].Value.Uint64()), rate, now.Sub(began))
 		debug.SetGCPercent(percent)
 		switch {

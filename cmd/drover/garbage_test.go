@@ -32,6 +32,22 @@ func TestGarbagePercent(t *testing.T) {
 	}
 }
 
+func TestTheRateIsAveraged(t *testing.T) {
+	for name, c := range map[string]struct {
+		rate, bytes float64
+		elapsed     time.Duration
+		want        float64
+	}{
+		"a round of probes":  {0, 6e6, 3 * time.Second, 0.2e6},
+		"steady work":        {5e6, 50e6, 10 * time.Second, 5e6},
+		"the work has ended": {50e6, 6e6, time.Minute, 0.1e6},
+	} {
+		if got := averaged(c.rate, c.bytes, c.elapsed); got != c.want {
+			t.Errorf("%s: %g, want %g", name, got, c.want)
+		}
+	}
+}
+
 // Without further calls, the value for a busy manager would stay for ever.
 func TestEachCollectionIsFollowed(t *testing.T) {
 	var calls atomic.Int32
@@ -55,8 +71,6 @@ func TestAnIdleManagerReturnsItsFreeMemoryOnce(t *testing.T) {
 		}
 		return
 	}
-	heap := make([]byte, 400e6)
-	defer runtime.KeepAlive(heap)
 	paceCollections()
 	forced := []metrics.Sample{{Name: "/gc/cycles/forced:gc-cycles"}}
 	var own, returns uint64
