@@ -77,11 +77,11 @@ func TestAnIdleManagerReturnsItsFreeMemoryOnce(t *testing.T) {
 	collect := func() {
 		runtime.GC()
 		own++
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(250 * time.Millisecond)
 		metrics.Read(forced)
 		returns = max(forced[0].Value.Uint64(), own) - own
 	}
-	for returns == 0 && own < 100 {
+	for returns == 0 && own < 500 { // the start of the program counts as work for a while
 		collect()
 	}
 	for range 5 {
