@@ -176,7 +176,7 @@ func (m *sharedManager) peakMemory() int {
 	return (read("VmHWM") - read("RssFile")) >> 10
 }
 
-// The limit is that of docs/performance.md for 50 clusters. Timeouts are long, so that only the limits end the replies.
+// The limit is the least that docs/performance.md advises for other teams. Timeouts are long, so that only the limits end the replies.
 func TestLargeRepliesLeaveTheManagerAlive(t *testing.T) {
 	const limit = 384
 	m := startSharedManager(t, []string{"--workload-call-timeout=25s"}, fmt.Sprintf("GOMEMLIMIT=%dMiB", limit), "GOGC=")
