@@ -34,7 +34,8 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *m
 		return nil
 	}
 	here := []client.ListOption{client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy}
-	for _, reader := range []client.Reader{o.Client, o.Live} {
+	for i, reader := range []client.Reader{o.Client, o.Live} {
+		isCache := i == 0
 		machines := &clusterv1.MachineList{}
 		if err := reader.List(ctx, machines, here...); err != nil {
 			return fmt.Errorf("failed to list Machines of cluster %s: %w", s.ClusterKey(), err)
@@ -48,7 +49,9 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *m
 			return nil
 		}
 		pools := &clusterv1.MachinePoolList{}
-		if err := reader.List(ctx, pools, here...); err != nil && !meta.IsNoMatchError(err) {
+		err := reader.List(ctx, pools, here...)
+		isLeftToLive := isCache && apierrors.IsForbidden(err) // a role of the plugin may lack the pools
+		if err != nil && !meta.IsNoMatchError(err) && !isLeftToLive {
 			return fmt.Errorf("failed to list MachinePools of cluster %s: %w", s.ClusterKey(), err)
 		}
 		observed.Cluster.Workers += len(pools.Items)
