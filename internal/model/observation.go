@@ -46,14 +46,14 @@ type Observation struct {
 	RolloutSnapshot *RolloutSnapshot `json:"rolloutSnapshot,omitzero"`
 
 	// PendingChart is a chart of RKE2 that is not rolled out, nil for none. Charts are read only
-	// between two servers of a change in place.
+	// between two servers of a change in place, or of an upgrade.
 	PendingChart *PendingChart `json:"pendingChart,omitzero"`
 
 	// Health is how long the servers and the user's workloads have been healthy.
 	Health
 }
 
-// PendingChart is a HelmChart of RKE2 whose Job or DaemonSets have not finished.
+// PendingChart is a HelmChart of RKE2 whose Job, DaemonSets or Deployments have not finished.
 type PendingChart struct {
 	// Name is empty if the charts could not be read.
 	Name    string `json:"name,omitzero"`

@@ -155,6 +155,9 @@ func (v *view) replaceOutdated() (model.Decision, bool) {
 	if data := v.Cluster.BootstrapData; !data.Known {
 		return wait(v.prerequisiteWait("the bootstrap data of the replacement could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"))
 	}
+	if v.chartsHold(m) {
+		return wait(v.chartWait())
+	}
 	return do(model.DeleteMachine{Machine: m.Name, Why: outdatedReason(m)})
 }
 

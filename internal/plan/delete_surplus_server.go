@@ -19,6 +19,9 @@ var deleteSurplusServer = Rule{
 		if m == nil || len(v.staying) <= v.ControlPlane.Replicas {
 			return pass()
 		}
+		if v.chartsHold(m) {
+			return wait(v.chartWait())
+		}
 		return v.deleteSurplus(m)
 	},
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -190,4 +192,38 @@ func TestHostOfANewServerIsAsked(t *testing.T) {
 	s.Machines["m0"].Annotations[controlplanev1.CreatedAtAnnotation] = o.Now().Format(time.RFC3339)
 	metav1.SetMetaDataAnnotation(&s.ControlPlane.ObjectMeta, controlplanev1.RebootAssumedUntilAnnotation, "none")
 	g.Expect(observed(t, o, s).Machines[0]).To(And(HaveField("Due", ConsistOf(model.ForReboot)), HaveField("MayHaveBooted", true), HaveField("Outdated", BeEmpty())))
+}
+
+// The Job of a chart fails on a server with an older Kubernetes, until that server is upgraded or gone.
+func TestChartsAreReadBeforeADeletion(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	w.AddServer(1)
+	chart := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart"}}
+	chart.SetNamespace(metav1.NamespaceSystem)
+	chart.SetName("rke2-coredns")
+	chart.SetAnnotations(map[string]string{"helm.cattle.io/chart-url": "https://example.com/coredns.tgz"})
+	labels := map[string]string{"helmcharts.helm.cattle.io/chart": chart.GetName()}
+	named := metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "helm-install-rke2-coredns", Labels: labels}
+	w.Create(w.Workload, chart)
+	w.Create(w.Workload, &batchv1.Job{ObjectMeta: named, Spec: batchv1.JobSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}}})
+	s, o := w.Scope(), observer(w, &network{})
+	w.Create(w.Workload, &corev1.Pod{
+		ObjectMeta: named, Spec: corev1.PodSpec{HostNetwork: true, NodeName: s.Machines["m0"].Status.NodeRef.Name},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1}}}}},
+	})
+	pendingWith := func(replicas int32, version, upgraded string) *model.PendingChart {
+		s = w.Scope()
+		s.ControlPlane.Spec.Replicas, s.ControlPlane.Spec.Version = &replicas, version
+		if m := s.Machines[upgraded]; m != nil {
+			m.Spec.Version = version
+		}
+		return observed(t, o, s).PendingChart
+	}
+	const nextKubernetes = "v1.36.4+rke2r1"
+	g.Expect(pendingWith(1, nextKubernetes, "")).To(BeNil(), "no server has upgraded the charts")
+	g.Expect(pendingWith(2, nextKubernetes, "m0")).To(BeNil(), "the next step creates a server")
+	g.Expect(pendingWith(1, nextKubernetes, "m0")).To(HaveField("Name", "rke2-coredns"), "the Job fails on the new server")
+	g.Expect(pendingWith(1, nextKubernetes, "m1")).To(BeNil(), "the Job fails on the old server")
+	g.Expect(pendingWith(1, "v1.36.3+rke2r9", "m1")).To(HaveField("Name", "rke2-coredns"), "both have the same Kubernetes")
 }

@@ -8,12 +8,13 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload/charts"
 )
 
-// pendingChart returns a chart that the next server of a change in place waits for, nil for none.
+// pendingChart returns a chart that the next server waits for, nil for none.
 func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) *model.PendingChart {
-	if !isBetweenServers(observed) {
+	if !isBetweenRestarts(observed) && !isBeforeDeletion(observed) {
 		return nil
 	}
 	if w.session == nil {
@@ -23,6 +24,14 @@ func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, observed 
 		Client:    w.session.Workload.Client(),
 		Ignored:   desired.ListedIn(s.ControlPlane, controlplanev1.IgnoredChartsAnnotation),
 		AirGapped: s.ControlPlane.Spec.AgentConfig.AirGapped,
+	}
+	for _, m := range observed.Machines {
+		if !hasPrepared(m) && !m.UpToDate() {
+			reader.ToReplace = append(reader.ToReplace, m.NodeName)
+		}
+		if hasOlderKubernetes(m, observed.ControlPlane.Version) {
+			reader.TooOld = append(reader.TooOld, m.NodeName)
+		}
 	}
 	name, problem, err := reader.Pending(ctx)
 	switch {
@@ -35,13 +44,39 @@ func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, observed 
 	}
 }
 
-// isBetweenServers reports whether a change in place has reached a server, and is prepared on the next one.
-func isBetweenServers(observed *model.Observation) bool {
+func hasPrepared(m model.Machine) bool {
+	return m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded
+}
+
+func hasOlderKubernetes(m model.Machine, than string) bool {
+	running, runningErr := version.Parse(m.RunningVersion())
+	other, otherErr := version.Parse(than)
+	return runningErr == nil && otherErr == nil && version.IsDowngrade(other, running)
+}
+
+// isBetweenRestarts reports whether a change in place has reached a server, and is prepared on the next one.
+func isBetweenRestarts(observed *model.Observation) bool {
 	hasChange := func(m model.Machine) bool { return m.UpToDate() && !m.Deleting }
-	isPrepared := func(m model.Machine) bool {
-		hasPrepared := m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded
-		return hasPrepared && !m.IsDue(model.ForRotation)
-	}
+	isPrepared := func(m model.Machine) bool { return hasPrepared(m) && !m.IsDue(model.ForRotation) }
 	return slices.ContainsFunc(observed.Machines, hasChange) && slices.ContainsFunc(observed.Machines, isPrepared) &&
 		!slices.ContainsFunc(observed.Machines, model.Machine.Restarting)
+}
+
+// isBeforeDeletion reports whether a new release has reached a server, and the next step may delete one with another release.
+func isBeforeDeletion(observed *model.Observation) bool {
+	hasRelease := func(m model.Machine) bool { return m.RunningVersion() == observed.ControlPlane.Version }
+	var upgraded, others int
+	for _, m := range observed.Machines {
+		switch {
+		case m.Restarting():
+			return false
+		case m.Deleting:
+		case !hasRelease(m):
+			others++
+		case m.NodeName != "":
+			upgraded++
+		}
+	}
+	mayDelete := upgraded+others > observed.ControlPlane.Replicas || observed.ControlPlane.MaxSurge == 0
+	return upgraded > 0 && others > 0 && mayDelete
 }

@@ -24,6 +24,8 @@ import (
 const (
 	// bundledAnnotation is on the HelmCharts of RKE2's own manifests (charts/build-chart.sh of RKE2).
 	bundledAnnotation = "helm.cattle.io/chart-url"
+	// jobLabel is on the pods of the Helm controller's Jobs.
+	jobLabel          = "helmcharts.helm.cattle.io/chart"
 	releaseAnnotation = "meta.helm.sh/release-name"
 	// The chart of Calico installs an operator, which creates the DaemonSets in a namespace of their own.
 	calicoChart, calicoNamespace = "rke2-calico", "calico-system"
@@ -36,9 +38,14 @@ type Reader struct {
 	Client client.Reader
 	// Ignored are the names of charts that do not count.
 	Ignored []string
-	// AirGapped is true if workers may get the images of a release only with their own upgrade, which follows that of
-	// the servers.
+	// AirGapped is true if workers, and the Nodes in ToReplace, may get the images of a release only with their own
+	// upgrade.
 	AirGapped bool
+	// ToReplace are the Nodes of the servers that get the release by a replacement.
+	ToReplace []string
+	// TooOld are the Nodes of the servers with an older Kubernetes than the release. Each chart demands the version of
+	// its release (charts/build-chart.sh of RKE2), so Helm fails when it asks one of these API servers.
+	TooOld []string
 }
 
 // mostCharts limits the requests that run at the same time. RKE2 has about 20 charts.
@@ -46,7 +53,7 @@ const mostCharts = 200
 
 // Pending returns the first chart that is not rolled out, and what the chart waits for. The name is empty if there is none.
 func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
-	ctx, cancel := workload.ForCalls(ctx, 2)
+	ctx, cancel := workload.ForCalls(ctx, 3)
 	defer cancel()
 	charts, err := r.bundled(ctx)
 	if err != nil || len(charts) == 0 {
@@ -55,15 +62,15 @@ func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
 	if len(charts) > mostCharts {
 		return "", "", workload.Refuse("Drover refuses a workload cluster with more than %d charts of RKE2", mostCharts)
 	}
-	sets := &appsv1.DaemonSetList{}
-	if err := r.Client.List(ctx, sets); err != nil {
-		return "", "", fmt.Errorf("failed to list DaemonSets: %w", err)
+	owners, err := r.owners(ctx)
+	if err != nil {
+		return "", "", err
 	}
 	// A far cluster has no time for one request after the other.
 	problems, errs := make([]string, len(charts)), make([]error, len(charts))
 	var wg sync.WaitGroup
 	for i := range charts {
-		wg.Go(func() { problems[i], errs[i] = r.problemOf(ctx, &charts[i], sets.Items) })
+		wg.Go(func() { problems[i], errs[i] = r.problemOf(ctx, &charts[i], owners) })
 	}
 	wg.Wait()
 	for i := range charts {
@@ -77,15 +84,37 @@ func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
 	return "", "", nil
 }
 
-func (r Reader) problemOf(ctx context.Context, chart *unstructured.Unstructured, sets []appsv1.DaemonSet) (string, error) {
+// owners returns the DaemonSets, and those Deployments of RKE2's namespace that are being rolled out. CoreDNS has no
+// disruption budget, so a drain during its rollout can evict its last pod.
+func (r Reader) owners(ctx context.Context) ([]podowner.Owner, error) {
+	sets, deployments := &appsv1.DaemonSetList{}, &appsv1.DeploymentList{}
+	if err := r.Client.List(ctx, sets); err != nil {
+		return nil, fmt.Errorf("failed to list DaemonSets: %w", err)
+	}
+	if err := r.Client.List(ctx, deployments, client.InNamespace(workload.SystemNamespace)); err != nil {
+		return nil, fmt.Errorf("failed to list Deployments: %w", err)
+	}
+	var owners []podowner.Owner
+	for i := range sets.Items {
+		owners = append(owners, podowner.OfDaemonSet(&sets.Items[i]))
+	}
+	for i := range deployments.Items {
+		if owner := podowner.OfDeployment(&deployments.Items[i]); !owner.Paused && (owner.RollsOut || !owner.Observed) {
+			owners = append(owners, owner)
+		}
+	}
+	return owners, nil
+}
+
+func (r Reader) problemOf(ctx context.Context, chart *unstructured.Unstructured, owners []podowner.Owner) (string, error) {
 	if problem, err := r.installation(ctx, chart); problem != "" || err != nil {
 		return problem, err
 	}
-	for i := range sets {
-		if chartOf(&sets[i]) != chart.GetName() {
+	for i := range owners {
+		if chartOf(&owners[i]) != chart.GetName() {
 			continue
 		}
-		if problem, err := r.rollout(ctx, &sets[i]); problem != "" || err != nil {
+		if problem, err := r.rollout(ctx, &owners[i]); problem != "" || err != nil {
 			return problem, err
 		}
 	}
@@ -111,11 +140,11 @@ func (r Reader) bundled(ctx context.Context) ([]unstructured.Unstructured, error
 	}), err
 }
 
-func chartOf(set *appsv1.DaemonSet) string {
-	if set.Namespace == calicoNamespace {
+func chartOf(owner *podowner.Owner) string {
+	if owner.Namespace == calicoNamespace {
 		return calicoChart
 	}
-	return set.Annotations[releaseAnnotation]
+	return owner.Annotations[releaseAnnotation]
 }
 
 // installation returns why the present content of a chart is not installed, "" if it is.
@@ -144,17 +173,17 @@ func (r Reader) installation(ctx context.Context, chart *unstructured.Unstructur
 	return "Job " + key.String() + " has not completed" + pods.problem, nil
 }
 
-// rollout returns why a DaemonSet is not rolled out, "" if it is.
-func (r Reader) rollout(ctx context.Context, set *appsv1.DaemonSet) (string, error) {
-	name, owner := "DaemonSet "+client.ObjectKeyFromObject(set).String(), podowner.OfDaemonSet(set)
+// rollout returns why a DaemonSet or Deployment is not rolled out, "" if it is.
+func (r Reader) rollout(ctx context.Context, owner *podowner.Owner) (string, error) {
+	name := owner.Kind + " " + owner.Namespace + "/" + owner.Name
 	if !owner.Observed {
 		return "the rollout of " + name + " has not begun", nil
 	}
-	if owner.Done() >= owner.Desired {
+	if owner.Done() >= owner.Desired && !owner.RollsOut {
 		return "", nil
 	}
 	// An excused pod uses up maxUnavailable, so the other pods may never be updated.
-	pods, err := r.podsOf(ctx, set.Namespace, set.Spec.Selector)
+	pods, err := r.podsOf(ctx, owner.Namespace, owner.Selector)
 	if err != nil || pods.allExcused() {
 		return "", err
 	}

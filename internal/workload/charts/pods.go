@@ -1,6 +1,7 @@
 package charts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,7 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
-// pods is the state of the pods of a Job or DaemonSet that are not ready.
+// pods is the state of the pods of a Job, DaemonSet or Deployment that are not ready.
 type pods struct {
 	// excused counts the pods that no wait makes ready.
 	excused int
@@ -49,8 +50,11 @@ func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.Lab
 	return out, nil
 }
 
-// isExcused reports whether a pod has no Node to run on, or needs the upgrade of its worker.
+// isExcused reports whether a pod has no Node to run on, or needs the upgrade of another Machine.
 func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
+	if r.needsNewerServer(pod) {
+		return true, nil
+	}
 	if pod.Spec.NodeName == "" {
 		return podowner.Condition(pod, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable, nil
 	}
@@ -58,12 +62,29 @@ func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
 	if err := r.Client.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, node); err != nil {
 		return false, client.IgnoreNotFound(err)
 	}
+	awaitsImage := r.AirGapped && slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"}, waitingReason(pod))
 	if workload.IsServer(node) {
-		return false, nil
+		return awaitsImage && slices.Contains(r.ToReplace, node.Name), nil
 	}
-	unreachable := workers.ReadyOf(node) == corev1.ConditionUnknown
-	lacksImage := slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"}, waitingReason(pod))
-	return unreachable || (r.AirGapped && lacksImage), nil
+	return awaitsImage || workers.ReadyOf(node) == corev1.ConditionUnknown, nil
+}
+
+// needsNewerServer reports whether Helm has failed in a pod, and may have asked an API server that is too old. The Job
+// of a bootstrap chart has the network of its server, and asks that server. Other Jobs ask any server.
+func (r Reader) needsNewerServer(pod *corev1.Pod) bool {
+	if pod.Labels[jobLabel] == "" || !slices.ContainsFunc(pod.Status.ContainerStatuses, hasFailed) {
+		return false
+	}
+	if pod.Spec.HostNetwork {
+		return slices.Contains(r.TooOld, pod.Spec.NodeName)
+	}
+	return len(r.TooOld) > 0
+}
+
+// hasFailed reports whether a container does not run, and has ended with an error.
+func hasFailed(c corev1.ContainerStatus) bool {
+	ended := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
+	return c.State.Running == nil && ended != nil && ended.ExitCode != 0
 }
 
 // waitingReason returns why the first container waits that does not only wait for an init container.

@@ -52,7 +52,7 @@ type Owner struct {
 func Of(object *unstructured.Unstructured) (Owner, error) {
 	switch object.GetKind() {
 	case "Deployment":
-		return convert(object, ofDeployment)
+		return convert(object, OfDeployment)
 	case "StatefulSet":
 		return convert(object, ofStatefulSet)
 	case "DaemonSet":
@@ -68,7 +68,8 @@ func convert[T any](object *unstructured.Unstructured, of func(*T) Owner) (Owner
 	return of(&typed), err
 }
 
-func ofDeployment(d *appsv1.Deployment) Owner {
+// OfDeployment returns the Owner of a Deployment.
+func OfDeployment(d *appsv1.Deployment) Owner {
 	status, desired := d.Status, ptr.Deref(d.Spec.Replicas, 1)
 	o := Owner{
 		Kind: "Deployment", ObjectMeta: d.ObjectMeta, Selector: d.Spec.Selector, Observed: status.ObservedGeneration >= d.Generation,

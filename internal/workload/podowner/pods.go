@@ -11,7 +11,7 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// Pods lists the pods of a selector, with only their owners, Nodes and health. The caller sets the deadline.
+// Pods lists the pods of a selector, with only their owners, Nodes, networks and health. The caller sets the deadline.
 func Pods(ctx context.Context, c client.Reader, namespace string, labels *metav1.LabelSelector) ([]corev1.Pod, error) {
 	selector, err := metav1.LabelSelectorAsSelector(labels)
 	if err != nil {
@@ -32,7 +32,7 @@ func keepHealth(pod *corev1.Pod) bool {
 	}
 	pod.ManagedFields = nil
 	pod.Annotations = nil
-	pod.Spec = corev1.PodSpec{NodeName: pod.Spec.NodeName}
+	pod.Spec = corev1.PodSpec{NodeName: pod.Spec.NodeName, HostNetwork: pod.Spec.HostNetwork}
 	pod.Status = corev1.PodStatus{
 		Phase: pod.Status.Phase, Conditions: []corev1.PodCondition{Condition(pod, corev1.PodReady), Condition(pod, corev1.PodScheduled)},
 		InitContainerStatuses: states(pod.Status.InitContainerStatuses), ContainerStatuses: states(pod.Status.ContainerStatuses),
