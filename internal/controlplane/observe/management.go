@@ -33,33 +33,33 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *m
 	if !observed.IsDeleted() {
 		return nil
 	}
+	count, err := workersIn(ctx, o.Client, s)
+	if err != nil || (count == 0 && !allReleased(s)) {
+		count, err = workersIn(ctx, o.Live, s)
+	}
+	observed.Cluster.Workers = count
+	return err
+}
+
+func workersIn(ctx context.Context, reader client.Reader, s *scope.Scope) (count int, err error) {
 	here := []client.ListOption{client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy}
-	for i, reader := range []client.Reader{o.Client, o.Live} {
-		isCache := i == 0
-		machines := &clusterv1.MachineList{}
-		if err := reader.List(ctx, machines, here...); err != nil {
-			return fmt.Errorf("failed to list Machines of cluster %s: %w", s.ClusterKey(), err)
-		}
-		for i := range machines.Items {
-			if _, ok := machines.Items[i].Labels[clusterv1.MachineControlPlaneLabel]; !ok {
-				observed.Cluster.Workers++
-			}
-		}
-		if allReleased(s) {
-			return nil
-		}
-		pools := &clusterv1.MachinePoolList{}
-		err := reader.List(ctx, pools, here...)
-		isLeftToLive := isCache && apierrors.IsForbidden(err) // a role of the plugin may lack the pools
-		if err != nil && !meta.IsNoMatchError(err) && !isLeftToLive {
-			return fmt.Errorf("failed to list MachinePools of cluster %s: %w", s.ClusterKey(), err)
-		}
-		observed.Cluster.Workers += len(pools.Items)
-		if observed.Cluster.Workers > 0 {
-			break
+	machines := &clusterv1.MachineList{}
+	if err := reader.List(ctx, machines, here...); err != nil {
+		return 0, fmt.Errorf("failed to list Machines of cluster %s: %w", s.ClusterKey(), err)
+	}
+	for i := range machines.Items {
+		if _, ok := machines.Items[i].Labels[clusterv1.MachineControlPlaneLabel]; !ok {
+			count++
 		}
 	}
-	return nil
+	if allReleased(s) {
+		return count, nil
+	}
+	pools := &clusterv1.MachinePoolList{}
+	if err := reader.List(ctx, pools, here...); err != nil && !meta.IsNoMatchError(err) {
+		return 0, fmt.Errorf("failed to list MachinePools of cluster %s: %w", s.ClusterKey(), err)
+	}
+	return count + len(pools.Items), nil
 }
 
 // allReleased reports whether Machines exist, and all are being deleted without a hook of Drover.
