@@ -44,12 +44,13 @@ func averaged(rate, bytes float64, elapsed time.Duration) float64 {
 }
 
 // paceCollections sets GOGC after each collection, and returns the free memory to Linux when the work has ended.
-func paceCollections() {
+// A busy manager collects after longestPause at the latest.
+func paceCollections(longestPause time.Duration) {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	began, last, allocated := time.Now(), time.Now(), uint64(0)
 	rate, wasIdle := 0.0, false
 	// Only a collection notices that the work has ended, and Go would wait two minutes for each.
-	overdue := time.AfterFunc(collectionInterval, runtime.GC)
+	overdue := time.AfterFunc(longestPause, runtime.GC)
 	afterEachCollection(func() {
 		metrics.Read(samples)
 		now, total := time.Now(), samples[1].Value.Uint64()
@@ -58,7 +59,7 @@ func paceCollections() {
 		debug.SetGCPercent(percent)
 		switch {
 		case !isIdle:
-			overdue.Reset(collectionInterval)
+			overdue.Reset(longestPause)
 		case !wasIdle:
 			overdue.Stop()
 			debug.FreeOSMemory() // Go would keep a tenth more than it needs

@@ -60,18 +60,43 @@ func TestEachCollectionIsFollowed(t *testing.T) {
 	}
 }
 
-// Returning memory needs a collection, after which the manager is still idle. That must not begin a loop.
-func TestAnIdleManagerReturnsItsFreeMemoryOnce(t *testing.T) {
+// runsAlone repeats a test in a process of its own, and reports whether this is that process. The pacing never ends.
+func runsAlone(t *testing.T) bool {
 	const alone = "DROVER_TEST_PACES_COLLECTIONS"
-	if os.Getenv(alone) == "" { // the pacing of a process never ends
-		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
-		child.Env = append(os.Environ(), alone+"=1")
-		if output, err := child.CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, output)
-		}
+	if os.Getenv(alone) != "" {
+		return true
+	}
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), alone+"=1")
+	if output, err := child.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
+	return false
+}
+
+// A manager that has stopped allocating would otherwise keep the memory of its work for minutes.
+func TestCollectionsGoOnAfterTheWork(t *testing.T) {
+	if !runsAlone(t) {
 		return
 	}
-	paceCollections()
+	runtime.KeepAlive(make([]byte, 100e6))
+	paceCollections(time.Millisecond)
+	forced := []metrics.Sample{{Name: "/gc/cycles/forced:gc-cycles"}}
+	for range 6000 {
+		if metrics.Read(forced); forced[0].Value.Uint64() >= 3 {
+			return
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	t.Errorf("%d collections, want at least 3", forced[0].Value.Uint64())
+}
+
+// Returning memory needs a collection, after which the manager is still idle. That must not begin a loop.
+func TestAnIdleManagerReturnsItsFreeMemoryOnce(t *testing.T) {
+	if !runsAlone(t) {
+		return
+	}
+	paceCollections(collectionInterval)
 	forced := []metrics.Sample{{Name: "/gc/cycles/forced:gc-cycles"}}
 	var own, returns uint64
 	collect := func() {

@@ -31,7 +31,8 @@ func withoutUnset(scheme *runtime.Scheme, next http.Handler) http.Handler {
 	})
 }
 
-// dropUnset uses Go's newer JSON, because the API server converts all stored objects every few minutes.
+// dropUnset uses Go's newer JSON, because the API server converts all stored objects every few minutes. The API
+// server has encoded the objects again, so they have no duplicate names and no invalid UTF-8, which this JSON refuses.
 func dropUnset(scheme *runtime.Scheme, body []byte) ([]byte, error) {
 	var review apiextensionsv1.ConversionReview
 	if err := json.Unmarshal(body, &review); err != nil || review.Request == nil {
