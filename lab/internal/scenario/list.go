@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/lifecycle"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/metal3"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/move"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/network"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/pool"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/quickstart"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/restore"
@@ -84,4 +85,4 @@ func Find(names ...string) ([]harness.Scenario, error) {
 
 // onlyOnReleases are the scenarios that need published releases, or that repeat steps of longer scenarios for them.
 var onlyOnReleases = []harness.Scenario{inplace.Minor, inplace.MinorReplace, inplace.AirGap,
-	rotation.RotateAndRestore, inplace.CISProfile}
+	rotation.RotateAndRestore, inplace.CISProfile, network.InPlace, network.Replace}

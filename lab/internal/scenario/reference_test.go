@@ -87,6 +87,9 @@ func needs(s harness.Scenario) []string {
 	if s.MinorUpgrade {
 		out = append(out, "releases of two minor versions")
 	}
+	if s.PodNetwork {
+		out = append(out, "the images of flannel")
+	}
 	return out
 }
 

@@ -2,6 +2,9 @@ package scenario
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -64,6 +67,31 @@ type Upgrades struct {
 	Patch, Minor harness.Upgrade
 	// NoMinor is why Minor is missing, or nil.
 	NoMinor error
+	// NoNetwork is why Patch can't be played with a pod network, or nil.
+	NoNetwork error
+}
+
+// Lacks returns why a scenario can't be played with these releases, or nil.
+func (u Upgrades) Lacks(s harness.Scenario) error {
+	switch {
+	case s.MinorUpgrade:
+		return u.NoMinor
+	case s.PodNetwork:
+		return u.NoNetwork
+	}
+	return nil
+}
+
+func checkNetwork(dir string, patch harness.Upgrade) error {
+	if version.MustParseGeneric(patch.From).EqualTo(version.MustParseGeneric(patch.To)) {
+		return fmt.Errorf("not played, because %s and %s have the same version of Kubernetes", patch.From, patch.To)
+	}
+	for _, name := range []string{patch.From, patch.To} {
+		if _, err := os.Stat(filepath.Join(dir, name, "rke2-images-flannel.linux-"+runtime.GOARCH+".tar.zst")); err != nil {
+			return fmt.Errorf("not played, because the images of flannel are missing: %w", err)
+		}
+	}
+	return nil
 }
 
 // ReadUpgrades returns the steps between the releases in a directory.
@@ -80,6 +108,7 @@ func ReadUpgrades(dir string) (u Upgrades, err error) {
 	if u.Minor == (harness.Upgrade{}) {
 		u.NoMinor = fmt.Errorf("not played, because %s: add a release of the previous or the next minor version", has)
 	}
+	u.NoNetwork = checkNetwork(dir, u.Patch)
 	return u, nil
 }
 
@@ -95,10 +124,7 @@ func useReleases(dir string, scenarios []harness.Scenario, all bool) ([]harness.
 	harness.VersionOld, harness.VersionNew, harness.MinorUpgrade, harness.Published = u.Patch.From, u.Patch.To, u.Minor, true
 	var out []harness.Scenario
 	for _, s := range scenarios {
-		s.Setup.Releases = dir
-		if s.MinorUpgrade {
-			s.Lacks = u.NoMinor
-		}
+		s.Setup.Releases, s.Lacks = dir, u.Lacks(s)
 		switch {
 		case slices.Contains(namesOnReleases(), s.Name):
 			out = append(out, s)

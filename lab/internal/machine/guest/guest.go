@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/cgroup"
 	"github.com/drover-project/drover/lab/internal/machine/cloudinit"
 	"github.com/drover-project/drover/lab/internal/machine/ignition"
+	"github.com/drover-project/drover/lab/internal/machine/web"
 )
 
 const (
@@ -51,6 +52,7 @@ var Applets = map[string]func(args []string) int{
 	"sudo":           sudoMain,
 	artifactsCommand: artifactsMain,
 	apiproxy.Applet:  apiproxy.Main,
+	web.Applet:       web.Main,
 	address.Applet:   func(args []string) int { return address.Main(Interface, args) },
 	"jq":             func([]string) int { return cli.Run() },
 }

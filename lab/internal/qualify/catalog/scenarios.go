@@ -98,6 +98,9 @@ func releaseChecks(b Brought) []qualify.Check {
 		if s.MinorUpgrade && upgrades.NoMinor != nil {
 			c.Lacks = append(c.Lacks, "two minor versions in BROUGHT/"+rke2)
 		}
+		if s.PodNetwork && upgrades.NoNetwork != nil {
+			c.Lacks = append(c.Lacks, "the images of flannel for two patch versions in BROUGHT/"+rke2)
+		}
 		checks = append(checks, c)
 	}
 	return checks

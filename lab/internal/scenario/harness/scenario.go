@@ -50,6 +50,8 @@ type Scenario struct {
 	Components *repository.Components
 	// MinorUpgrade is true if the scenario needs published releases of two minor versions.
 	MinorUpgrade bool
+	// PodNetwork is true if the scenario needs the images of flannel, in published releases of two Kubernetes versions.
+	PodNetwork bool
 	// Lacks is why the scenario can't be played. The scenario then fails without a lab.
 	Lacks error
 	// WithoutModel leaves out the comparison of the decision trace with the model.

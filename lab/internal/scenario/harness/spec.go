@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -95,8 +96,10 @@ type Spec struct {
 	Profile string
 	// Windows are the maintenance windows.
 	Windows []any
-	// Commands run on servers before RKE2 is installed.
-	Commands []any
+	// Commands run on servers before RKE2 is installed, and WorkerCommands on workers.
+	Commands, WorkerCommands []any
+	// PodNetwork installs the charts of flannel and CoreDNS. Only published releases have charts.
+	PodNetwork bool
 	// APICheck makes the load balancer check port 6443 of a server also for port 9345. Users of RKE2 need this setting
 	// if their provider joins servers through the load balancer.
 	APICheck bool
@@ -215,14 +218,18 @@ func (s Spec) serverConfig() Fields {
 	if !s.CloudController {
 		disabled["kubernetesComponents"] = []any{"cloudController"}
 	}
-	if Published {
-		// Without a network plugin, the pods of these charts never run, and their disruption budgets hold up every drain.
-		disabled["pluginComponents"] = []any{
-			"rke2-coredns", "rke2-ingress-nginx", "rke2-metrics-server", "rke2-snapshot-controller", "rke2-snapshot-controller-crd",
-			"rke2-snapshot-validation-webhook", "rke2-traefik", "rke2-traefik-crd",
-		}
+	// Without a network plugin, the pods of these charts never run, and their disruption budgets hold up every drain.
+	cni, charts := "none", []any{
+		"rke2-coredns", "rke2-ingress-nginx", "rke2-metrics-server", "rke2-snapshot-controller", "rke2-snapshot-controller-crd",
+		"rke2-snapshot-validation-webhook", "rke2-traefik", "rke2-traefik-crd",
 	}
-	config := Fields{"cni": "none", "disableComponents": disabled}
+	if s.PodNetwork {
+		cni, charts = "flannel", slices.DeleteFunc(charts, func(chart any) bool { return chart == "rke2-coredns" })
+	}
+	if Published {
+		disabled["pluginComponents"] = charts
+	}
+	config := Fields{"cni": cni, "disableComponents": disabled}
 	if s.NodeGraceSeconds > 0 {
 		config["kubeControllerManager"] = Fields{"extraArgs": []any{fmt.Sprintf("node-monitor-grace-period=%ds", s.NodeGraceSeconds)}}
 	}
@@ -271,8 +278,11 @@ func (s Spec) Deletion() Fields {
 }
 
 func (s Spec) workerConfig() client.Object {
-	return Object(ConfigTemplateKind, s.Name+"-workers",
-		Fields{"template": Fields{"spec": Fields{"agentConfig": s.AgentConfig()}}})
+	spec := Fields{"agentConfig": s.AgentConfig()}
+	if len(s.WorkerCommands) > 0 {
+		spec["preRKE2Commands"] = s.WorkerCommands
+	}
+	return Object(ConfigTemplateKind, s.Name+"-workers", Fields{"template": Fields{"spec": spec}})
 }
 
 // AgentConfig returns the value of agentConfig for servers and workers.

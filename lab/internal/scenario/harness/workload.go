@@ -102,14 +102,20 @@ func (c *Cluster) RunPods(ctx context.Context, seconds int) {
 // The budget requires one pod, which suits every number of servers.
 func (c *Cluster) CoverServers(ctx context.Context) {
 	c.Run.Note("running a pod on each server, with a disruption budget")
+	budget, pods := c.Cover()
+	Create(ctx, c.Workload, budget, pods)
+	c.WaitPods(ctx)
+}
+
+// Cover returns the objects of CoverServers.
+func (c *Cluster) Cover() (*policyv1.PodDisruptionBudget, *appsv1.Deployment) {
 	budget := SlowBudget()
 	budget.Spec.MaxUnavailable, budget.Spec.MinAvailable = nil, ptr.To(intstr.FromInt32(1))
 	pods := slowDeployment(CoverPods, trapSlack+1)
 	if c.Spec.PodsOnWorkers {
 		pods.Spec.Template.Spec.NodeSelector = nil
 	}
-	Create(ctx, c.Workload, budget, pods)
-	c.WaitPods(ctx)
+	return budget, pods
 }
 
 // WaitPods waits until the slow pods of all servers are ready.
