@@ -430,6 +430,10 @@ docs: docs/node_modules ## Check the links of all pages and build the documentat
 	@npm --prefix docs run links
 	@npm --prefix docs run build
 
+.PHONY: recording
+recording: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository ## Renew docs/images/upgrade.svg from an upgrade in the lab (needs the packages termtosvg and jq)
+	scripts/recording.sh $(BIN) docs/images/upgrade.svg
+
 docs/node_modules test/ui/node_modules: %/node_modules: %/package.json %/package-lock.json
 	npm --prefix $* ci --ignore-scripts --no-audit --no-fund
 	@touch $@
