@@ -40,7 +40,7 @@
 #
 # - The load balancer is public: port 6443 is open to everyone, and port 9345 only to the cluster's NAT gateways. Both
 #   health checks connect to port 6443.
-# - The servers have no public address. To let Drover [reach them](docs/reference/ports.md#from-the-management-cluster),
+# - The servers have no public address. To let Drover [reach them](docs/support.md#from-the-management-cluster),
 #   add a route and `additionalControlPlaneIngressRules`.
 # - The security groups admit the ports of Calico. For [another network plugin](docs/settings.md#the-network-plugin),
 #   change `cniIngressRules`.

@@ -43,9 +43,9 @@
 #
 # ## Limits
 #
-# - The load balancer can't check port 6443 for port 9345, so [nodes join at a server](docs/operate/registration.md).
+# - The load balancer can't check port 6443 for port 9345, so [nodes join at a server](docs/operate/load-balancers.md#where-nodes-join).
 # - Port 6443 of the load balancer is open to everyone, unless you set `apiServerLoadBalancer.allowedCIDRs`.
-# - To let Drover [reach the servers](docs/reference/ports.md#from-the-management-cluster), add a route and
+# - To let Drover [reach the servers](docs/support.md#from-the-management-cluster), add a route and
 #   `controlPlaneNodesSecurityGroupRules`.
 # - The template [limits the bootstrap data](docs/bootstrap.md#the-data-is-too-large) to 49,149 bytes, because Nova
 #   accepts 65,535 bytes in base64. The first server needs the most.

@@ -54,7 +54,7 @@
 # - While a server is replaced, the other two must stay healthy, or etcd loses its quorum.
 # - The cleanup runs only on a host that a cluster with this namespace, name and virtual address has bootstrapped.
 #   **After the loss of the management cluster, do not create and delete the cluster again:** a Machine that has not
-#   reached its host would uninstall the running server. Follow [disaster recovery](docs/operate/disaster-recovery.md).
+#   reached its host would uninstall the running server. Follow [disaster recovery](docs/operate/restore.md#disaster-recovery).
 # - So that no cleanup loses a cluster, a server's etcd data, local snapshots, token and CAs move to
 #   `/var/lib/rke2-previous.*`. Delete these directories yourself. With their token and a snapshot, RKE2 can
 #   [restore the cluster](https://docs.rke2.io/datastore/backup_restore).

@@ -33,7 +33,7 @@
 # ## Limits
 #
 # - The load balancer requests `/healthz` without credentials, so the template allows anonymous requests.
-# - The load balancer does not forward port 9345, so [nodes join at a server](docs/operate/registration.md).
+# - The load balancer does not forward port 9345, so [nodes join at a server](docs/operate/load-balancers.md#where-nodes-join).
 # - No cloud controller is installed, so `LoadBalancer` Services get no address.
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster

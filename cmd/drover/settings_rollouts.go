@@ -19,7 +19,7 @@ type rolloutSettings struct {
 }
 
 func (s *settings) addRolloutsTo(f *pflag.FlagSet) {
-	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time, in each fleet. A stuck rollout keeps its rollout slot. 0 means no limit (docs/operate/concurrent-rollouts.md).")
+	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time, in each fleet. A stuck rollout keeps its rollout slot. 0 means no limit (docs/operate/waves.md#limit-concurrent-rollouts).")
 	f.DurationVar(&s.soak, "wave-soak-time", 0, "Time for which all control planes with a lower rollout-order must have been healthy before a control plane begins a change (e.g. 1h). 0 disables waves (docs/operate/waves.md).")
 	f.StringVar(&s.fleetLabel, "fleet-label", "", "Key of the label that groups Namespaces into fleets, each with its own waves and rollout slots. A Namespace without the label is a fleet of its own. If empty, all control planes are one fleet (docs/operate/waves.md).")
 }

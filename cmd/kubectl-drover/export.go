@@ -24,7 +24,7 @@ type exportFlags struct {
 
 func exportHelp() string {
 	return help(`Write one file with what a restore in a new management cluster needs besides a snapshot
-(docs/operate/disaster-recovery.md). The command only reads.
+(docs/operate/restore.md#disaster-recovery). The command only reads.
 
 The file gives full control over the cluster and its snapshots. It gets mode 0600, also if it
 replaces another file. To encrypt it with age (https://age-encryption.org), name one or more public

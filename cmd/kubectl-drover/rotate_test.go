@@ -40,7 +40,7 @@ func TestSubjectsOfRotate(t *testing.T) {
 // documentedRotation returns the RKE2Rotation that the guide shows.
 func documentedRotation(t *testing.T) *controlplanev1.RKE2Rotation {
 	g, r := NewWithT(t), &controlplanev1.RKE2Rotation{}
-	blocks := slices.DeleteFunc(pages.Read(t, "../../docs/operate/rotation.md").Left(), func(b pages.Block) bool {
+	blocks := slices.DeleteFunc(pages.Read(t, "../../docs/operate/certificates.md").Left(), func(b pages.Block) bool {
 		return !strings.Contains(b.Text, "kind: RKE2Rotation\n")
 	})
 	g.Expect(blocks).To(HaveLen(1))

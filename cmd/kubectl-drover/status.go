@@ -43,14 +43,15 @@ A cluster with one of these warnings needs you in every state except "deleting":
 - A certificate expires in less than 30 days. With spec.rollout.before.certificatesExpiryDays, the
   limit is half of these days, and at most 30. For workers, that limit also needs
   spec.rollout.inPlace.mode, because Drover otherwise does not renew their certificates.
-- The condition UpkeepSucceeded is false.
+- The condition UpkeepSucceeded is false: Drover can't maintain the CAs, the tokens, the kubeconfig
+  or the labels of the cluster.
 - The Cluster or the control plane has a label or an annotation that is mistyped, in the wrong
   place, or has an invalid value (docs/reference/annotations.md).
 
 A note does not need you. "no backup" means that Drover knows no snapshot. Another note says that
-the snapshots of a single server without a bucket die with its disk. The state is only about the
-servers, so a note points out workers that lag behind. With waves, another one points out each
-cluster without an order.
+the snapshots of a single server without a bucket die with its disk. A group of workers that
+keeps an older version does not change the state, so a note names the group. With waves, another
+one points out each cluster without an order.
 
 JSON:
 The keys are "clusters" and "summary". Each cluster also has its "verdict", all its waits and etcd

@@ -21,7 +21,7 @@ import (
 	"github.com/drover-project/drover/test/support/pages"
 )
 
-// exampleFleet returns the clusters of docs/operate/status.md.
+// exampleFleet returns the clusters of docs/operate/explain.md.
 func exampleFleet(t *testing.T) []fleet.Cluster {
 	unreachable, overdue := settledPlane(t, "edge", "oslo"), settledPlane(t, "shop", "search")
 	setCondition(unreachable, "Available", metav1.ConditionUnknown, controlplanev1.ConnectionDownReason, "The workload cluster is unreachable")

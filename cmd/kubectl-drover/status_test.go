@@ -28,7 +28,7 @@ import (
 	"github.com/drover-project/drover/test/support/apiserver"
 )
 
-const statusPage = "../../docs/operate/status.md"
+const statusPage = "../../docs/operate/explain.md"
 
 // statusWorld is a real API server with clusters in the namespaces demo and shop.
 type statusWorld struct {

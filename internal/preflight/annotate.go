@@ -26,7 +26,7 @@ const (
 	// fieldManager owns both annotations, and nothing else.
 	fieldManager = "rke2controlplane-preflight"
 	// notSkippedEvent reports that your own annotation on the MachineSet keeps its workers waiting. See
-	// docs/operate/workers-while-waiting.md.
+	// docs/workers.md#scale-while-an-upgrade-waits.
 	//
 	// Warning event on: MachineSet.
 	notSkippedEvent = "PreflightChecksNotSkipped"

@@ -13,9 +13,15 @@ import (
 	"github.com/drover-project/drover/test/support/pages"
 )
 
+// releasedLinks returns the pages and anchors that the code, the manifests and the scripts of a release name.
+func releasedLinks(t *testing.T) []string {
+	t.Helper()
+	return strings.Fields(read(t, "test/manual/testdata/released-links.txt"))
+}
+
 // Users still run the managers and the alerts of earlier releases.
 func TestReleasedLinksWork(t *testing.T) {
-	links := strings.Fields(read(t, "test/manual/testdata/released-links.txt"))
+	links := releasedLinks(t)
 	NewWithT(t).Expect(links).NotTo(BeEmpty())
 	for _, link := range links {
 		pages.ExpectTarget(t, root+"/"+link)
@@ -25,7 +31,9 @@ func TestReleasedLinksWork(t *testing.T) {
 // The check of `make docs` sees only the links in Markdown.
 func TestLinksOfTheProductWork(t *testing.T) {
 	g := NewWithT(t)
-	link := regexp.MustCompile(`(?:[^/\w]|drover/blob/main/)(docs/[\w/-]+\.md(?:#[\w-]+)?)`)
+	// Messages append the page to model.Manual, also with a format.
+	link := regexp.MustCompile(`(?:[^/\w]docs/|drover/blob/main/docs/|Manual ?\+ ?["\x60]|%s)([\w/-]+\.md)(#[\w-]+)?`)
+	moved := movedPages(t)
 	var found int
 	for _, directory := range []string{"api", "cmd", "config", "internal", "scripts", "templates"} {
 		g.Expect(fs.WalkDir(os.DirFS(root), directory, func(file string, entry fs.DirEntry, err error) error {
@@ -34,7 +42,10 @@ func TestLinksOfTheProductWork(t *testing.T) {
 			}
 			for _, match := range link.FindAllStringSubmatch(read(t, file), -1) {
 				found++
-				pages.ExpectTarget(t, root+"/"+match[1])
+				pages.ExpectTarget(t, root+"/docs/"+match[1]+match[2])
+				if moved[match[1]] {
+					t.Errorf("%s links to %s, which has moved", file, match[1])
+				}
 			}
 			return nil
 		})).To(Succeed())

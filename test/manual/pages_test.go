@@ -17,7 +17,7 @@ const root = "../.."
 type page struct {
 	// path is relative to docs.
 	path, text string
-	// section is the heading under which a menu lists the page.
+	// section is the heading under which a menu lists the page, and empty for a page outside of the menus.
 	section string
 	// forUsers is false for the pages of the menu "Design and development".
 	forUsers bool
@@ -26,8 +26,11 @@ type page struct {
 // isGenerated reports whether the page begins with the comment that names its source.
 func (p page) isGenerated() bool { return strings.HasPrefix(p.text, "<!--") }
 
+// hasMoved reports whether the page only keeps its address and its anchors for released links.
+func (p page) hasMoved() bool { return strings.Contains(p.text, "\n\nThis page has moved to [") }
+
 func (p page) isGuideOrRunbook() bool {
-	return p.forUsers && p.section != "Reference" && !p.isGenerated()
+	return p.forUsers && p.section != "Reference" && !p.isGenerated() && !p.hasMoved()
 }
 
 func (p page) tableRows() []string {
@@ -46,13 +49,14 @@ func read(t *testing.T, file string) string {
 
 var menuLine = regexp.MustCompile(`(?m)^## (.+)|^- \[.+\]\((.+)\)$`)
 
-// allPages returns the pages, and fails unless each stands in exactly one menu.
+// allPages returns the pages, and fails if one stands twice in the menus. TestPagesOutsideOfTheMenus checks those that
+// stand in none.
 func allPages(t *testing.T) []page {
 	t.Helper()
 	g := NewWithT(t)
 	listed := map[string]page{}
 	for menu, forUsers := range map[string]bool{"README.md": true, "design/README.md": false} {
-		listed[menu] = page{forUsers: forUsers}
+		listed[menu] = page{section: "Menu", forUsers: forUsers}
 		var section string
 		for _, line := range menuLine.FindAllStringSubmatch(read(t, "docs/"+menu), -1) {
 			if line[1] != "" {
@@ -77,7 +81,7 @@ func allPages(t *testing.T) []page {
 			p, found = listed[path.Dir(file)]
 		}
 		if !found {
-			t.Errorf("neither docs/README.md nor docs/design/README.md lists %s", file)
+			p.forUsers = true
 		}
 		p.path, p.text = file, read(t, "docs/"+file)
 		all = append(all, p)

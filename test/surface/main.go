@@ -11,7 +11,7 @@
 //	git worktree remove ../released
 //
 // To rename something, keep the previous name in the deprecated.go of its package, and add it to
-// docs/compatibility.md. For rules, "make generate" does that.
+// docs/support.md#what-drover-promises. For rules, "make generate" does that.
 package main
 
 import (

@@ -56,7 +56,7 @@ func TestNothingReleasedIsRemoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	if found := faults(today, readList(t, releasedFile), readList(t, removedFile)); len(found) > 0 {
-		t.Errorf("keep the released names beside the new ones (docs/compatibility.md):\n%s", strings.Join(found, "\n"))
+		t.Errorf("keep the released names beside the new ones (docs/support.md#what-drover-promises):\n%s", strings.Join(found, "\n"))
 	}
 }
 

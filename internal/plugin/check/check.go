@@ -55,7 +55,7 @@ var checks = []struct {
 		"Unknown if a policy changes the pod in another way (docs/node-tasks.md)."},
 	{Workers, (*upgrade).workers, "Blocked if no worker is available. Warns if Cluster API calls a group unavailable, or a worker waits for its Node."},
 	{WorkerSkew, (*upgrade).workerSkew, "Blocked if a kubelet would be newer than the servers, or more than three minor versions older."},
-	{EtcdVersion, withEtcd((*upgrade).etcdVersion), "Blocked if a member is too old for the new etcd (docs/operate/etcd-upgrade.md)."},
+	{EtcdVersion, withEtcd((*upgrade).etcdVersion), "Blocked if a member is too old for the new etcd (docs/upgrade.md#a-release-in-between-for-etcd)."},
 	{EtcdAlarms, withEtcd((*upgrade).etcdAlarms), "Blocked if a member has an alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)."},
 	{EtcdSpace, withEtcd((*upgrade).etcdSpace), "Blocked if the data fill 95% of the quota, or the file fills all of it. Warns if the file fills 80%."},
 	{Snapshot, withEtcd((*upgrade).snapshot), "Warns without a bucket, and says if the upgrade destroys the only backup with the hosts. " +

@@ -277,7 +277,7 @@ func TestTheGuideShowsWhatIsPrinted(t *testing.T) {
 	g, u := NewWithT(t), ready()
 	u.called(1, "1.37")
 	u.hold("cart-0", Drained, 0)
-	page, err := os.ReadFile("../../../docs/operate/check.md")
+	page, err := os.ReadFile("../../../docs/upgrade.md")
 	g.Expect(err).NotTo(HaveOccurred())
 	if text := NewReport(u.Options, []Cluster{u.judge()}).Text(); !strings.Contains(string(page), text) {
 		t.Errorf("the guide does not show:\n%s", text)

@@ -144,7 +144,7 @@ func (i *installation) probe(ctx context.Context, kind schema.GroupVersionKind) 
 	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
 		return found(check.Unknown, "choose a namespace with -n in which you may create templates", "the dry run in namespace %s is refused: %v", i.Namespace, err)
 	default:
-		return found(check.Blocked, "check the managers, and open port 9443 ("+model.Manual+"reference/ports.md#to-the-managers)",
+		return found(check.Blocked, "check the managers, and open port 9443 ("+model.Manual+"support.md#to-the-managers)",
 			"the dry run of an %s in %s fails: %v", kind.Kind, kind.Version, err)
 	}
 }

@@ -60,7 +60,7 @@ func (e Explanation) adviseByVerdict(s model.Observation, d model.Decision, j ju
 		return keepMachines("running servers are not affected, but no server can be added or replaced",
 			"correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile")
 	case isHidden && v.Cause == model.CauseFailing:
-		return advice{next: a.next, options: []string{"correct the cause of the failure: Drover keeps trying (" + model.Manual + "operate/verdict.md#retries)"}}
+		return advice{next: a.next, options: []string{"correct the cause of the failure: Drover keeps trying (" + model.Manual + "reference/causes.md#retries)"}}
 	case isHidden:
 		if options := e.optionsOf(v.Rule, s, j.waits); len(options) > 0 {
 			return advice{next: a.next, options: options}

@@ -40,6 +40,9 @@ func operatorPages(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, guide := range []string{"upgrade.md", "workers.md", "templates.md", "reference/backups.md", "reference/rollout-order.md"} {
+		files = append(files, "../../../docs/"+guide)
+	}
 	pages := map[string]string{}
 	for _, file := range files {
 		page, err := os.ReadFile(file)

@@ -20,7 +20,7 @@ import (
 // header begins the content, for a reader who has only the file.
 const header = `# Cluster %s, exported by kubectl drover. SECRET: this file gives full control over the cluster and its snapshots.
 # Only after the loss of the cluster and its management cluster: kubectl create -f FILE, then kubectl drover restore.
-# See ` + model.Manual + `operate/disaster-recovery.md
+# See ` + model.Manual + `operate/restore.md#disaster-recovery
 `
 
 // Recipients are the public keys for which an Export is encrypted. Without a key, the content is plain text.

@@ -16,7 +16,7 @@ var stateMeanings = map[State]string{
 	Restoring:    "A restore is requested or in progress. Needs you if its wait does.",
 	Repairing:    "An unhealthy server is being replaced.",
 	Rotating:     "A rotation has started, or waits for its start or its snapshot.",
-	RollingOut:   "Servers are being replaced or changed in place.",
+	RollingOut:   "Servers are being replaced or changed in place, workers get the version of the servers, or hosts reboot.",
 	Scaling:      "The number of servers differs from the spec, or a new server is starting.",
 	Provisioning: "The cluster is being created, and its first server is not healthy yet.",
 	Deleting:     "The Cluster or the control plane is being deleted. Needs you if its wait does, or if no manager reports for 5 minutes.",
@@ -25,7 +25,7 @@ var stateMeanings = map[State]string{
 	WindowClosed: "The rollout waits for a maintenance window.",
 	Paused:       "The Cluster or the control plane is paused. The other columns show the time before the pause. Needs you.",
 	Held:         "spec.rollout.hold or the annotation hold-rollout holds a rollout, or a Machine that is to change is paused. Needs you.",
-	Ready:        "All servers are healthy and up-to-date: the verdict is Settled.",
+	Ready:        "All servers are healthy and up-to-date, and the workers are available: the verdict is Settled.",
 }
 
 // StateTerms returns all states with their meanings, the most urgent state first.

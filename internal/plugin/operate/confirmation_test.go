@@ -96,7 +96,7 @@ func TestRestoreIsRefusedEarly(t *testing.T) {
 	}
 	w.delete(w.cluster)
 	w.restore(RestoreOptions{File: "f", Yes: true})
-	w.fails("docs/operate/disaster-recovery.md")
+	w.fails("docs/operate/restore.md#disaster-recovery")
 	w.Expect(w.creations()).To(BeZero())
 }
 

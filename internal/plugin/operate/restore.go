@@ -48,7 +48,7 @@ func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
 func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	cp, err := o.withSnapshots(ctx)
 	if errors.Is(err, errNoCluster) {
-		return fmt.Errorf("%w: to restore in a new management cluster, see "+model.Manual+"operate/disaster-recovery.md", err)
+		return fmt.Errorf("%w: to restore in a new management cluster, see "+model.Manual+"operate/restore.md#disaster-recovery", err)
 	}
 	if err != nil {
 		return err

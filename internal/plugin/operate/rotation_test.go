@@ -111,7 +111,7 @@ func TestRotationIsAsInThePage(t *testing.T) {
 	w.rotate(RotateOptions{What: certificates})
 	w.shows(question)
 	w.Expect(w.creations()).To(BeZero())
-	const path = "../../../docs/operate/rotation.md"
+	const path = "../../../docs/operate/certificates.md"
 	want := "$ kubectl drover rotate prod certificates -n shop\n" + strings.ReplaceAll(strings.TrimSpace(w.output()), w.cluster.Namespace, "shop") + "\n```"
 	page, err := os.ReadFile(path)
 	w.Expect(err).NotTo(HaveOccurred())

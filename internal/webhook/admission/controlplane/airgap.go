@@ -20,6 +20,6 @@ func changeInAirGap(l *finding.List, stored, object *controlplanev1.RKE2ControlP
 	sameTemplate := stored.Spec.MachineTemplate.Spec.InfrastructureRef == object.Spec.MachineTemplate.Spec.InfrastructureRef
 	if !hasMirror && sameTemplate {
 		l.Warn(specPath.Child("version"), "a new Machine fails unless its image has %s, also in a repair or a restore: "+
-			"update the image, or set agentConfig.install.artifactURL ("+model.Manual+"operate/air-gap.md)", object.Spec.Version)
+			"update the image, or set agentConfig.install.artifactURL ("+model.Manual+"operate/in-place.md#in-an-air-gap)", object.Spec.Version)
 	}
 }

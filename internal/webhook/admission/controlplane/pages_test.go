@@ -61,7 +61,7 @@ func TestExamplesOfNodeSettingsAreAdmitted(t *testing.T) {
 	}
 	findingtest.Check(t, bootstrap.Template(nil, template, nil), want{})
 
-	for _, block := range append(settings.Left(), pages.Read(t, "../../../../docs/ignition.md").Left()...) {
+	for _, block := range settings.Left() {
 		if block.Language == "yaml" {
 			t.Run(block.Location, func(t *testing.T) {
 				findingtest.Check(t, Validate(nil, written(t, block.Text), nil), want{})

@@ -29,7 +29,7 @@ var IntoNewManagement = harness.Scenario{
 	Play:   playRestoreIntoNewManagement,
 }
 
-// playRestoreIntoNewManagement runs the commands of docs/operate/disaster-recovery.md. Nothing else writes to the new
+// playRestoreIntoNewManagement runs the commands of docs/operate/restore.md#disaster-recovery. Nothing else writes to the new
 // management cluster.
 func playRestoreIntoNewManagement(ctx context.Context, r *harness.Run) {
 	c, file := createWithSnapshot(ctx, r, "burned")
