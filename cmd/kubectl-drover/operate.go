@@ -43,7 +43,7 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 
 func snapshotHelp() string {
 	return help(`Take a snapshot of etcd as a backup, and store it in the bucket of the control plane. A single
-server without a bucket keeps the file on its disk (docs/operate/single-server.md#back-up-without-a-bucket). The command
+server without a bucket keeps the file on its disk (docs/operate/single-server.md). The command
 creates an RKE2Snapshot, and prints the file, its size and its time. While the snapshot is pending,
 the command prints the cause.
 
@@ -76,7 +76,7 @@ func snapshotCommand() *cobra.Command {
 func restoreHelp() string {
 	return help(`Replace all servers with new ones that start with restored data. All changes since the time of the
 data are lost (docs/operate/restore.md). A single server without a bucket is not replaced: its host
-restores a snapshot from its own disk (docs/operate/single-server.md#back-up-without-a-bucket). The command has four steps:
+restores a snapshot from its own disk (docs/operate/single-server.md). The command has four steps:
 
 1. A dry run verifies the data and changes nothing. The command deletes the dry run afterwards.
 2. The command shows since when changes are lost, which Machines are deleted, and the version of the

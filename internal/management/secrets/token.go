@@ -15,7 +15,8 @@ import (
 	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
-// TokenFormatAnnotation records whether a byte order mark is part of the tokens of a cluster. See docs/admission.md#formats-of-values.
+// TokenFormatAnnotation records whether a byte order mark is part of the tokens of a cluster. See
+// docs/admission.md#formats-of-values.
 //
 // Earlier releases and other providers passed the mark to RKE2, and a running cluster can't change its tokens. The
 // annotation is on the Secret of the agent token, because Drover creates that Secret before the first server, and
