@@ -12,8 +12,8 @@ import (
 
 func rotateHelp() string {
 	return help(`Rotate the certificates, the encryption keys or the token of a running cluster. RKE2 restarts on one
-node at a time, and no Machine is replaced (docs/operate/certificates.md). The command shows what will
-happen, and asks for the name of the Cluster. Then it creates an RKE2Rotation, and prints the
+node at a time, and no Machine is replaced (docs/operate/certificates.md). The command shows what
+will happen, and asks for the name of the Cluster. Then it creates an RKE2Rotation, and prints the
 progress.
 
 Checks:
