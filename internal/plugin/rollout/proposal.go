@@ -93,7 +93,7 @@ func (p *proposal) write(console *operate.Console) error {
 		console.Field("", "- then run this command again, to follow the upgrade")
 	} else if err != nil {
 		console.Line("")
-		console.Line("Follow the advice, or accept a finding with --skip CHECK.")
+		console.Line("%s", p.nextStep())
 		if !p.goesBack() {
 			writeWaysBack(console, p.clusters)
 		}
@@ -109,6 +109,20 @@ func (p *proposal) write(console *operate.Console) error {
 		console.Line("")
 	}
 	return err
+}
+
+// nextStep returns what to do after a check has stopped the upgrade.
+func (p *proposal) nextStep() string {
+	for _, c := range p.checks {
+		if refusesVersion(c) {
+			return "Follow the advice, or choose another version." // admission and the manager know no --skip
+		}
+	}
+	return "Follow the advice, or accept a finding with --skip CHECK."
+}
+
+func refusesVersion(c check.Cluster) bool {
+	return slices.ContainsFunc(c.Checks, func(one check.Check) bool { return one.Name == check.Version && one.Result == check.Blocked })
 }
 
 // unlimited counts the clusters that get the version, and that wait for no other cluster.
@@ -174,7 +188,7 @@ func (p *proposal) writeCluster(console *operate.Console, c *cluster) {
 		console.Field("Cluster", "%s, from %s", c.key, from.value)
 		console.Field("Checks", "%s", checked.Count())
 		console.Lines(checked.Findings())
-		if plan := p.plans[c.key]; plan.Settled {
+		if plan := p.plans[c.key]; plan.Settled && !refusesVersion(checked) {
 			console.Field("Servers", "%s", serversText(plan, c.plane.Spec.ReplicasOrDefault()))
 		}
 	}
