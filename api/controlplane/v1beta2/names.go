@@ -101,7 +101,7 @@ const (
 	// Set by Drover on: Secret CLUSTER-kubeconfig of an adopted cluster.
 	ManagedSecretAnnotation = "rke2.controlplane.cluster.x-k8s.io/managed"
 
-	// IgnoredChartsAnnotation contains names of RKE2's HelmCharts, separated by commas. A change in place does not wait
+	// IgnoredChartsAnnotation contains names of RKE2's HelmCharts, separated by commas. A rollout does not wait
 	// for these charts between two servers. See docs/operate/in-place.md.
 	//
 	// Set by you on: control plane.

@@ -86,7 +86,7 @@ type RolloutSpec struct {
 
 	// minHealthySeconds is how long the servers and the healthChecks must be healthy before a rollout releases its
 	// rollout slot. Defaults to 60. The time begins again if the manager restarts, or a container of a server's static
-	// pod or of the first 200 pods of a checked object.
+	// pod or of a checked object.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=86400

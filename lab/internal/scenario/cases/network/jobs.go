@@ -2,9 +2,11 @@ package network
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -63,11 +65,27 @@ func (c *cluster) stallFlannel(ctx context.Context) (release func()) {
 	pods := c.systemPods(ctx, client.MatchingLabels{"app": "flannel"})
 	worker := c.Workers(ctx)[0].Status.NodeRef.Name
 	pod := &pods[slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.Spec.NodeName == worker })]
-	setFinalizers := func(value any) {
-		harness.Patch(ctx, c.Workload, pod, harness.Fields{"metadata": harness.Fields{"finalizers": value}})
+	named := metav1.ObjectMeta{Name: "stall-flannel"}
+	deletions := admissionv1.RuleWithOperations{
+		Operations: []admissionv1.OperationType{admissionv1.Delete},
+		Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
 	}
-	setFinalizers([]any{"lab.cluster.x-k8s.io/stall"})
-	return func() { setFinalizers(nil) }
+	policy := &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: named, Spec: admissionv1.ValidatingAdmissionPolicySpec{
+		MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{{ResourceNames: []string{pod.Name}, RuleWithOperations: deletions}}},
+		Validations:      []admissionv1.Validation{{Expression: "false"}},
+	}}
+	binding := &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: named, Spec: admissionv1.ValidatingAdmissionPolicyBindingSpec{
+		PolicyName: policy.Name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny},
+	}}
+	harness.Create(ctx, c.Workload, policy, binding)
+	return func() {
+		harness.Require(c.Workload.Delete(ctx, binding))
+		// After many refusals, the DaemonSet's controller would wait for minutes.
+		c.WaitNone(ctx, "the deletion of pod "+pod.Name, func(ctx context.Context) []string {
+			harness.Require(client.IgnoreNotFound(c.Workload.Delete(ctx, pod)))
+			return nil
+		})
+	}
 }
 
 // checkWaitsForFlannel records that Drover waits for the rollout of flannel. disturbed counts the servers that Drover has
@@ -85,6 +103,11 @@ func (c *cluster) checkWaitsForFlannel(ctx context.Context, disturbed func() int
 		}
 		return []string{message}
 	})
-	c.Run.Watch(ctx, 3*harness.ReactionTime, func(context.Context) ([]string, error) { return nil, nil })
-	c.Run.Check("control plane", "waits while flannel is rolled out", disturbed() == number, "%d servers were disturbed: %s", disturbed(), message)
+	_, faults := c.Run.Watch(ctx, 3*harness.ReactionTime, func(context.Context) ([]string, error) {
+		if n := disturbed(); n > number {
+			return []string{fmt.Sprintf("%d servers were disturbed", n)}, nil
+		}
+		return nil, nil
+	})
+	c.Run.CheckNone("control plane", "waits while flannel is rolled out", faults, "%s", message)
 }
