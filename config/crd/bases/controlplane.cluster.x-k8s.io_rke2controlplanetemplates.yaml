@@ -1243,7 +1243,7 @@ spec:
                             description: |-
                               minHealthySeconds is how long the servers and the healthChecks must be healthy before a rollout releases its
                               rollout slot. Defaults to 60. The time begins again if the manager restarts, or a container of a server's static
-                              pod or of the first 200 pods of a checked object.
+                              pod or of a checked object.
                             format: int32
                             maximum: 86400
                             minimum: 0
@@ -4037,7 +4037,7 @@ spec:
                             description: |-
                               minHealthySeconds is how long the servers and the healthChecks must be healthy before a rollout releases its
                               rollout slot. Defaults to 60. The time begins again if the manager restarts, or a container of a server's static
-                              pod or of the first 200 pods of a checked object.
+                              pod or of a checked object.
                             format: int32
                             maximum: 86400
                             minimum: 0
