@@ -50,7 +50,7 @@ func rootHelp(root *cobra.Command) string {
 		"All commands use your kubeconfig and your permissions (docs/reference/permissions.md).\n"+whoWrites(root), conventions)
 }
 
-const conventions = `CLUSTER is the name of a Cluster or of its control plane, also as NAMESPACE/NAME. Durations may have
+var conventions = `CLUSTER is the name of a Cluster or of its control plane, also as NAMESPACE/NAME. Durations may have
 days, as in 1d12h. An empty value is an error. Each command with --no-wait also takes --wait=false,
 and each with --dry-run also takes --verify-only, and the other way round.
 

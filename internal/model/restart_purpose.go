@@ -50,8 +50,9 @@ type Traits struct {
 const (
 	applyChange  = "apply the change and restart RKE2 on"
 	rke2Restarts = "RKE2 restarts"
-	repairRKE2   = "repair RKE2 on the host (" + Manual + "operate/in-place-fails.md)"
 )
+
+var repairRKE2 = "repair RKE2 on the host (" + Manual + "operate/in-place-fails.md)"
 
 var traits = [...]Traits{
 	ForChange: {

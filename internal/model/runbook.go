@@ -1,10 +1,18 @@
 package model
 
-// Manual is the URL of Drover's manual. Released messages link to its pages, so no page or heading below is renamed.
-const Manual = "https://github.com/drover-project/drover/blob/main/docs/"
+import (
+	"cmp"
+
+	"github.com/drover-project/drover/internal/buildinfo/tag"
+)
+
+// Manual is the URL of the manual of this release, or of the main branch for any other build. Links are for people: no
+// decision, digest or bootstrap data may depend on one. Released messages link to the pages, so no page or heading below
+// is renamed.
+var Manual = "https://github.com/drover-project/drover/blob/" + cmp.Or(tag.Name(), "main") + "/docs/"
 
 // The runbooks, as full URLs.
-const (
+var (
 	RunbookIndex = Manual + "operate/README.md"
 
 	RunbookStuckDrain        = Manual + "operate/stuck-drain.md"

@@ -44,7 +44,7 @@ var changeSharedSecretAlone = Rule{
 		_, unsettled := v.unsettled()
 		stalls := a.State == model.CallUnknown || (a.State == model.CallRunning && a.For >= SlowCall)
 		canWait := a.State == model.CallDue || (a.State == model.CallFailed && repairsFirst)
-		const check = "check RKE2 on the host (" + model.Manual + "operate/rotation-stuck.md); " + lastResort
+		check := "check RKE2 on the host (" + model.Manual + "operate/rotation-stuck.md); " + lastResort
 		switch {
 		case a.State == model.CallDone:
 			return v.advance(model.RotationRestart, r.Round)

@@ -92,7 +92,7 @@ func MayEndByDeletion(w model.Wait) bool {
 
 // provideAccess says how Drover gets access to the etcd members of a cluster of
 // the legacy kind.
-const provideAccess = "give Drover the CAs of etcd (" + model.Manual + "operate/external-datastore.md, clusters of the legacy kind)"
+var provideAccess = "give Drover the CAs of etcd (" + model.Manual + "operate/external-datastore.md, clusters of the legacy kind)"
 
 // accessOptions are what an operator can do while Drover has no access to etcd.
 var accessOptions = []Option{

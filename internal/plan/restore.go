@@ -11,7 +11,7 @@ import (
 // APIGrace is how long the API may be away before a restore without a bucket is refused.
 const APIGrace = 30 * time.Second
 
-const withoutBucket = model.Manual + "operate/without-bucket.md"
+var withoutBucket = model.Manual + "operate/without-bucket.md"
 
 // cannotRestoreOnHost returns the cause of a refusal with the way that works, empty for none.
 func (v *view) cannotRestoreOnHost() string {
@@ -79,7 +79,7 @@ func (v *view) cannotCreateRestored() (model.Wait, bool) {
 const afterConfirmation = "all servers are deleted, and a new server starts with the restored data; without a bucket, the only server restores the data itself"
 
 // lastResort is the advice for a server that may still have the newest data.
-const lastResort = "only if no repair works, restore a snapshot, which loses all later changes (" + model.Manual + "operate/restore.md)"
+var lastResort = "only if no repair works, restore a snapshot, which loses all later changes (" + model.Manual + "operate/restore.md)"
 
 // supersede is the way out of a started restore. The deletion of its RKE2Restore ends nothing.
 const supersede = "if the restore can't finish, create another RKE2Restore, which supersedes this one"

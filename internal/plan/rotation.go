@@ -80,7 +80,7 @@ func (v *view) finishesJoinOrRemoval() bool {
 }
 
 // restartByHand is the way out for a host that runs no task.
-const restartByHand = "run systemctl restart rke2-server on the host (" + model.Manual + "operate/rotation-stuck.md)"
+var restartByHand = "run systemctl restart rke2-server on the host (" + model.Manual + "operate/rotation-stuck.md)"
 
 // unsettled returns a wait unless exactly the desired servers exist, and all of them can restart.
 func (v *view) unsettled() (model.Wait, bool) {

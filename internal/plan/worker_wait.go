@@ -22,7 +22,7 @@ func (v *view) workerWait(worker model.WorkerWait) model.Wait {
 		Message:  fmt.Sprintf("%s of the worker %s %s (workers left: %d): %s", what, worker.Machine, state, max(left, 1), worker.Message),
 		Blockers: []model.Blocker{{Kind: "Machine", Name: worker.Machine, Unblock: "wait until the worker is healthy again"}},
 	}
-	const leaveOut = "leave out the worker (" + model.Manual + "operate/reboot.md)"
+	leaveOut := "leave out the worker (" + model.Manual + "operate/reboot.md)"
 	switch worker.Cause {
 	case model.CauseWork:
 		return w

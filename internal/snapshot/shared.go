@@ -9,14 +9,13 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-const (
-	// sharedFolderEvent reports that the S3 folder has snapshots of another cluster. See docs/operate/bucket.md.
-	//
-	// Warning event on: RKE2ControlPlane.
-	sharedFolderEvent = "SharedFolder"
-	// sharedNote names no file, because each new file would cause a write of the status.
-	sharedNote = "The folder also contains snapshots of another cluster, or of an earlier Cluster with this name (" + model.Manual + "operate/bucket.md)"
-)
+// sharedFolderEvent reports that the S3 folder has snapshots of another cluster. See docs/operate/bucket.md.
+//
+// Warning event on: RKE2ControlPlane.
+const sharedFolderEvent = "SharedFolder"
+
+// sharedNote names no file, because each new file would cause a write of the status.
+var sharedNote = "The folder also contains snapshots of another cluster, or of an earlier Cluster with this name (" + model.Manual + "operate/bucket.md)"
 
 // reportShared tells the operator that the folder has a file of another cluster. The event
 // is created once after each start of the manager, and the note stays in the condition.

@@ -27,8 +27,11 @@ var pure = []string{
 	"internal/sim/environment", "internal/sim/explorer", "test/support/storytest",
 	"internal/plan/worker", "test/sim/workers", "internal/wave", "test/sim/waves", "test/support/reach",
 	"internal/plan/node", "test/sim/nodes", "internal/plan/remediation", "test/sim/remediations", "internal/release", "internal/input/effective",
-	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
+	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay", tagPackage,
 }
+
+// tagPackage alone may import runtime/debug, to read the version that Go has compiled into the binary.
+const tagPackage = "internal/buildinfo/tag"
 
 // forbidden are the import paths that a pure package must not reach, directly or indirectly, including subpackages.
 var forbidden = []string{"k8s.io", "sigs.k8s.io", "net", "os/exec", "database/sql"}
@@ -252,6 +255,9 @@ func TestPurePackagesReachNoIO(t *testing.T) {
 			continue
 		}
 		for _, imported := range p.Imports {
+			if p.ImportPath == module+tagPackage && imported == "runtime/debug" {
+				continue
+			}
 			if !slices.Contains(pure, strings.TrimPrefix(imported, module)) && !slices.Contains(pureImports, imported) {
 				t.Errorf("%s imports %s, which is not known to be pure", p.ImportPath, imported)
 			}

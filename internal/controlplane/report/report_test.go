@@ -315,7 +315,7 @@ func TestEachWaitHasAnActionOfItsOwn(t *testing.T) {
 }
 
 func TestOnlyAWarningLinksToTheRunbookAndTheLinkIsNeverCut(t *testing.T) {
-	const link = " (runbook: " + model.RunbookStuckDrain + ")"
+	link := " (runbook: " + model.RunbookStuckDrain + ")"
 	w := model.Wait{Rule: drainWait.Rule, Cause: model.CauseDrain, Message: strings.Repeat("pod ", 1024)}
 	if note := noteOf(w); strings.Contains(note, "runbook") {
 		t.Errorf("a normal event has a link: %s", note)

@@ -47,7 +47,7 @@ func (u *upgrade) certificates() []Finding {
 
 // advice returns the remedy for a certificate that expires too early.
 func (e Expiry) advice(now time.Time) string {
-	const (
+	var (
 		page    = model.Manual + "operate/certificates.md"
 		workers = " (" + page + "#certificates-on-workers-expire-soon)"
 		rotate  = "rotate the certificates with kubectl drover rotate"

@@ -13,7 +13,7 @@ import (
 const clockAllowance = time.Hour
 
 func (u *upgrade) snapshot() []Finding {
-	const (
+	var (
 		noBucket  = "the control plane has no bucket, so "
 		setBucket = "set up a bucket (" + model.Manual + "operate/bucket.md)"
 		copyFirst = "copy the file from the host before the upgrade (" + model.Manual + "operate/without-bucket.md)"

@@ -9,7 +9,7 @@ import (
 
 // taskPods returns one finding for all Nodes whose pod admission changes in the same way.
 func (u *upgrade) taskPods() []Finding {
-	const advice = "see " + model.Manual + "node-tasks.md#a-pod-that-does-not-run"
+	advice := "see " + model.Manual + "node-tasks.md#a-pod-that-does-not-run"
 	var found, kinds []Finding
 	nodes := map[Finding][]string{}
 	for _, pod := range u.TaskPods {

@@ -24,11 +24,12 @@ var (
 	supportedClusterAPI = version.MajorMinor(1, 14)
 )
 
-const (
-	listDeployments = "list Deployments"
-	seeSupport      = "see " + model.Manual + "support.md"
-	seeInstall      = "install Drover (" + model.Manual + "install.md)"
-	seeMigration    = "finish the migration (" + model.Manual + "migrate-from-caprke2.md)"
+const listDeployments = "list Deployments"
+
+var (
+	seeSupport   = "see " + model.Manual + "support.md"
+	seeInstall   = "install Drover (" + model.Manual + "install.md)"
+	seeMigration = "finish the migration (" + model.Manual + "migrate-from-caprke2.md)"
 )
 
 // ourProviders are the labels of both providers, which CAPRKE2 has too.

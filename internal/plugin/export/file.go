@@ -18,7 +18,7 @@ import (
 )
 
 // header begins the content, for a reader who has only the file.
-const header = `# Cluster %s, exported by kubectl drover. SECRET: this file gives full control over the cluster and its snapshots.
+var header = `# Cluster %s, exported by kubectl drover. SECRET: this file gives full control over the cluster and its snapshots.
 # Only after the loss of the cluster and its management cluster: kubectl create -f FILE, then kubectl drover restore.
 # See ` + model.Manual + `operate/disaster-recovery.md
 `

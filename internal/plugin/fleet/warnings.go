@@ -25,7 +25,7 @@ const (
 )
 
 // The runbooks of problems for which Drover never waits.
-const (
+var (
 	runbookCertificates       = model.Manual + "operate/certificates.md#certificates-on-servers-expire-soon"
 	runbookWorkerCertificates = model.Manual + "operate/certificates.md#certificates-on-workers-expire-soon"
 	runbookUpkeep             = model.Manual + "operate/monitoring.md#upkeep-fails"

@@ -15,7 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-const setTheMode = "Drover replaces the servers at the next upgrade, unless spec.rollout.inPlace.mode of the RKE2ControlPlane is Prefer or Require. " +
+var setTheMode = "Drover replaces the servers at the next upgrade, unless spec.rollout.inPlace.mode of the RKE2ControlPlane is Prefer or Require. " +
 	"Set the mode after you have replaced the providers, and before you end the pause (" + model.Manual + "operate/in-place.md)."
 
 // inPlace warns if CAPRKE2 updates servers in place. CAPRKE2 needs a feature gate and a runtime extension for that, and
