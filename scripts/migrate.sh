@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Usage: scripts/migrate.sh show | save | check-image IMAGE | pause | clean-up | resume | verify
+# Usage: migrate.sh show | save | check-image IMAGE | pause | clean-up | resume | verify
 # The steps of docs/migrate-from-caprke2.md that are the same for every installer. Each step acts on the current context
 # of kubectl, stops at the first error, and can be repeated. No step deletes a CRD.
+# Each release has this file, so the script needs only bash and kubectl, and no other file of the repository.
 set -euo pipefail
 backup=~/drover-migration
 providers='cluster.x-k8s.io/provider in (bootstrap-rke2,control-plane-rke2)'
@@ -116,5 +117,5 @@ case $#:${1-} in
 1:show | 1:save | 1:pause | 1:resume | 1:verify) "$1" ;;
 1:clean-up) clean_up ;;
 2:check-image) check_image "$2" ;;
-*) fail "usage: scripts/migrate.sh show | save | check-image IMAGE | pause | clean-up | resume | verify" ;;
+*) fail "usage: migrate.sh show | save | check-image IMAGE | pause | clean-up | resume | verify" ;;
 esac

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: scripts/release.sh manifests|image|push|install|release
+# Usage: scripts/release.sh manifests|image|push|push-chart|install|release
 # Run by the make targets of these names, with the settings of docs/release.md in the environment. The same source gives
 # the same bytes. macOS has bash 3.2.
 set -euo pipefail
@@ -14,7 +14,7 @@ fail() {
 }
 
 check_settings() {
-	if [[ -z ${IMAGE+set} && ($command == push || $command == install) ]]; then
+	if [[ -z ${IMAGE+set} && ($command == push* || $command == install) ]]; then
 		fail "IMAGE is not set. Name a repository in your registry: make $command IMAGE=registry.example.com/team/drover"
 	fi
 	name=$("$tool" name "${IMAGE-ghcr.io/drover-project/drover}" "$VERSION")
@@ -55,6 +55,17 @@ check_build_settings() {
 	[[ $epoch =~ ^[0-9]+$ ]] || fail "SOURCE_DATE_EPOCH is not a number of seconds."
 }
 
+# released_tag prints VERSION if the checkout is at that tag. Links of any other build lead to the main branch, because
+# the tag may not exist.
+released_tag() {
+	[[ ! -e .git ]] || git tag --points-at HEAD --list "$VERSION"
+}
+
+# with_links copies standard input, and lets links into the repository lead to the tag.
+with_links() {
+	sed -e "s|\(github.com/drover-project/drover/blob\)/main/|\1/${tag:-main}/|g"
+}
+
 # with_settings copies standard input, and makes the settings the defaults of their variables. The variable for the roles
 # is not in config, because kustomize would remove the quotes that keep the value of a label a string.
 with_settings() {
@@ -64,24 +75,37 @@ with_settings() {
 		-e "s|^\( *rbac.authorization.k8s.io/aggregate-to-[a-z]*: \"\)true|\1\${DROVER_AGGREGATE_ROLES:=${DROVER_AGGREGATE_ROLES:-true}}|"
 }
 
+# kustomized FOLDER prints the objects of a folder of config, with the image and the settings.
+kustomized() (
+	# The image is set on top of the tree, which itself stays as it is. kustomize accepts only relative paths.
+	[[ -e $work/config ]] || ln -s "$root/config" "$work/config"
+	mkdir "$work/${1//\//-}"
+	cd "$work/${1//\//-}"
+	"$root/bin/kustomize" create --resources "../config/$1"
+	"$root/bin/kustomize" edit set image "ghcr.io/drover-project/drover=$name"
+	if [[ -n ${PULL_SECRET-} ]]; then
+		"$root/bin/kustomize" edit add patch --kind Deployment \
+			--patch '[{"op": "add", "path": "/spec/template/spec/imagePullSecrets", "value": [{"name": "'"$PULL_SECRET"'"}]}]'
+	fi
+	"$root/bin/kustomize" build . | with_settings
+)
+
+# namespaced_components prints both providers for one namespace, with a variable in the place of the namespace default.
+# The quotes keep a name such as 123 a string.
+namespaced_components() {
+	{
+		kustomized namespaced/bootstrap
+		echo ---
+		kustomized namespaced/control-plane
+	} | sed -e "s/^\(  namespace: \)default\$/\1\"\${WATCHED_NAMESPACE}\"/" \
+		-e "/- name: WATCHED_NAMESPACE\$/{n;s/default\$/\"\${WATCHED_NAMESPACE}\"/;}"
+}
+
 # components FOLDER writes the components of both providers, and drover.yaml.
 components() {
 	local provider
-	# kustomize accepts only relative paths.
-	ln -s "$root/config" "$work/config"
 	for provider in bootstrap control-plane; do
-		# The image is set on top of the tree, which itself stays as it is.
-		mkdir "$work/$provider"
-		(
-			cd "$work/$provider"
-			"$root/bin/kustomize" create --resources "../config/$provider"
-			"$root/bin/kustomize" edit set image "ghcr.io/drover-project/drover=$name"
-			if [[ -n ${PULL_SECRET-} ]]; then
-				"$root/bin/kustomize" edit add patch --kind Deployment \
-					--patch '[{"op": "add", "path": "/spec/template/spec/imagePullSecrets", "value": [{"name": "'"$PULL_SECRET"'"}]}]'
-			fi
-			"$root/bin/kustomize" build .
-		) | with_settings >"$1/$provider-components.yaml"
+		kustomized "$provider" >"$1/$provider-components.yaml"
 	done
 	{ cat "$1/bootstrap-components.yaml" && echo --- && cat "$1/control-plane-components.yaml"; } | "$tool" defaults >"$1/drover.yaml"
 }
@@ -90,10 +114,14 @@ components() {
 manifests() {
 	mkdir "$work/release"
 	components "$work/release"
-	"$root/bin/kustomize" build config/monitoring >"$work/release/drover-monitoring.yaml"
+	namespaced_components >"$work/release/namespaced-components.yaml"
+	"$root/bin/kustomize" build config/monitoring | with_links >"$work/release/drover-monitoring.yaml"
+	with_links <config/monitoring/dashboard.json >"$work/release/drover-dashboard.json"
 	"$tool" chart "$VERSION" config/chart "$work/release" "$work/release/drover.yaml" "$work/release/drover-monitoring.yaml" \
 		config/kubeconfig-policy/kubeconfig-policy.yaml
-	install -m 644 metadata.yaml templates/*.yaml "$work/release/"
+	install -m 644 metadata.yaml templates/*.yaml config/argocd/argocd-cm.yaml config/kubeconfig-policy/kubeconfig-policy.yaml \
+		config/runtime-extension/extension-config.yaml "$work/release/"
+	install -m 755 scripts/migrate.sh "$work/release/"
 }
 
 # publish replaces the last release in DIST. A build that fails or is cancelled earlier leaves that release as it is.
@@ -115,7 +143,7 @@ compile() {
 	local stamp=github.com/drover-project/drover/internal/buildinfo
 	# shellcheck disable=SC2086 # several flags, or none
 	CGO_ENABLED=0 GOOS=${2%/*} GOARCH=${2#*/} GOFLAGS='' GOWORK='' scripts/progress.sh "building $1 for $2 (some minutes the first time)" \
-		go build $RELEASE_FLAGS -buildvcs=false -ldflags="-s -w -buildid= -X $stamp.version=$VERSION -X $stamp.commit=$commit" -o "$3" "./cmd/$1"
+		go build $RELEASE_FLAGS -buildvcs=false -ldflags="-s -w -buildid= -X $stamp.version=$VERSION -X $stamp.commit=$commit -X $stamp/tag.name=$tag" -o "$3" "./cmd/$1"
 	install -m 644 LICENSE "$(dirname "$3")/"
 }
 
@@ -195,6 +223,20 @@ push() {
 	grep -F "$name@" "$work/pushed" >>"$pushed"
 }
 
+# push_chart pushes the chart beside the image: that of REGISTRY/team/drover becomes REGISTRY/team/charts/drover.
+push_chart() {
+	local repository=${name%%@*} chart=$work/release/drover-${VERSION#v}.tgz digest flags=()
+	repository=${repository%/*}/charts
+	command -v helm >/dev/null || fail "missing: helm. See https://helm.sh/docs/intro/install."
+	[[ ${INSECURE_REGISTRY-} != true ]] || flags=(--plain-http)
+	manifests
+	# Helm writes the time of the file into the manifest. With a fixed time, a second push has the same digest.
+	TZ=UTC touch -t 197001010000 "$chart"
+	TZ=UTC helm push ${flags[@]+"${flags[@]}"} "$chart" "oci://$repository" 2>&1 | tee "$work/pushed"
+	digest=$(grep -o 'sha256:[0-9a-f]*' "$work/pushed")
+	echo "$repository/drover:${VERSION#v}@$digest" >>"$pushed"
+}
+
 install_providers() {
 	local digest=
 	[[ ! -f $pushed ]] || digest=$(awk -F@ -v name="$name" '$1 == name {digest = $2} END {print digest}' "$pushed")
@@ -209,7 +251,8 @@ install_providers() {
 }
 
 check_settings
-[[ $command == manifests || $command == install ]] || check_build_settings
+tag=$(released_tag)
+[[ $command == manifests || $command == push-chart || $command == install ]] || check_build_settings
 [[ $command == install ]] || mkdir -p -- "$DIST"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -218,6 +261,7 @@ manifests)
 	manifests
 	publish
 	;;
+push-chart) push_chart ;;
 install) install_providers ;;
 image)
 	image

@@ -5,7 +5,7 @@
 # There are no values for watching only one namespace, or for the volume of the decision trace.
 
 image:
-  # Such as registry.example.com/team/drover. The default is the IMAGE of `make manifests`.
+  # Such as registry.example.com/team/drover. The default is the image of the release.
   repository: ""
   # If you set one of these two, the tag and the digest of the release are not used.
   tag: ""

@@ -1,4 +1,4 @@
-# The provider for a single namespace, which is named in role_binding.yaml. docs/install.md has the commands.
+# The provider for a single namespace, which is named in role_binding.yaml. A release has it in namespaced-components.yaml.
 # The permissions in the namespaces of clusters apply to that namespace only. The remaining cluster-wide permissions concern
 # resources without a namespace. CustomResourceDefinitions and webhooks exist once per management cluster, so only one
 # namespaced manager of each kind can be installed. Stored objects of other namespaces are not migrated (--namespace
