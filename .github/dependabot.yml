@@ -35,9 +35,11 @@ updates:
   commit-message: {prefix: build}
   groups:
     npm: {patterns: ['*']}
+# The workflows name each action by its commit. Dependabot changes the commit and the version in the comment.
 - package-ecosystem: github-actions
   directory: /
   schedule: {interval: monthly}
+  cooldown: {default-days: 7}
   commit-message: {prefix: build}
   groups:
     actions: {patterns: ['*']}

@@ -13,10 +13,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-    - uses: actions/checkout@v6
+    - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
       with:
         persist-credentials: false
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
         go-version: '1.26'
         check-latest: true
@@ -41,11 +41,11 @@ jobs:
     env:
       BROUGHT: /var/tmp/brought
     steps:
-    - uses: actions/checkout@v6
+    - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
       with:
         persist-credentials: false
         fetch-depth: 0 # checks build earlier commits
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
         go-version: '1.26'
         check-latest: true
@@ -101,7 +101,7 @@ jobs:
           sudo find /tmp -path '/tmp/lab-*' -type f \( -name '*.log' -o -name '*.ndjson' -o -name '*.jsonl' \) -print0
           git ls-files -z --others --exclude-standard # inputs that have failed a fuzz test
         } | sudo tar --create --gzip --file="$RUNNER_TEMP/logs.tar.gz" docs/tested.json bin/qualification --null --files-from=-
-    - uses: actions/upload-artifact@v6
+    - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
       if: always()
       with:
         name: qualification-${{ strategy.job-index }}

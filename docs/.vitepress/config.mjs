@@ -5,12 +5,15 @@ import { slug } from 'github-slugger'
 import { defineConfig } from 'vitepress'
 
 const repository = 'https://github.com/drover-project/drover'
+// The release workflow sets both variables. GitHub Pages serves a site below the name of its repository.
+const tag = process.env.SITE_TAG
+const base = process.env.SITE_URL ? new URL(process.env.SITE_URL).pathname.replace(/\/?$/, '/') : '/'
 
 // Returns the site's address for a relative link in a page of the directory. Only pages are on the site: other links lead to the repository.
 function address(link, directory) {
   if (/^([a-z]+:|#)/.test(link)) return link
   const path = join('docs', directory, link)
-  return /^docs\/.*\.md/.test(path) ? link.replace('README.md', 'index.md') : `${repository}/blob/main/${path}`
+  return /^docs\/.*\.md/.test(path) ? link.replace('README.md', 'index.md') : `${repository}/blob/${tag || 'main'}/${path}`
 }
 
 // Returns the entry of the sidebar for a path below docs. A directory has an entry for each page.
@@ -38,6 +41,7 @@ const sidebar = { ...Object.fromEntries(links(design).map(link => [link, design]
 export default defineConfig({
   title: 'Drover',
   description: 'Cluster API bootstrap and control-plane provider for RKE2',
+  base,
   outDir: '../dist/docs',
   // The plugin's output has long lines, and the end of a line often matters most.
   head: [['style', {}, '.vp-doc div[class*=language-] pre code { white-space: pre-wrap !important; text-indent: 12ch hanging each-line; width: auto !important; font-size: 12.5px !important }']],
@@ -45,6 +49,12 @@ export default defineConfig({
   markdown: {
     anchor: { slugify: slug }, // as on GitHub
     config(md) {
+      // The site of a tag exists only with its release, so it omits what the pages say about the time before.
+      md.core.ruler.before('normalize', 'released', state => {
+        if (!tag) return
+        state.src = state.src.replace(/<!-- before the release -->.*?<!-- end -->/gs, '')
+        state.src = state.src.replaceAll(`${repository}/blob/main/`, `${repository}/blob/${tag}/`)
+      })
       md.core.ruler.push('relative_links', ({ tokens, env }) => {
         for (const link of tokens.flatMap(token => token.children ?? []).filter(token => token.type === 'link_open'))
           link.attrSet('href', address(link.attrGet('href'), join(env.relativePath, '..')))
@@ -62,6 +72,7 @@ export default defineConfig({
       { text: 'Manual', link: '/' },
       { text: 'Troubleshooting', link: '/operate/' },
       { text: 'Design and development', link: '/design/' },
+      ...(tag ? [{ text: tag, link: `${repository}/releases/tag/${tag}` }] : []),
     ],
     sidebar,
     outline: 'deep',
