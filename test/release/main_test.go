@@ -2,10 +2,12 @@ package release
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 
@@ -17,7 +19,11 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-const version = "v1.0.3"
+// version is that of no tag, so the links of the release lead to the main branch.
+const version = "v1.0.999"
+
+// currentVersion is the release that the pages name, and nextVersion is a later one.
+var currentVersion, nextVersion string
 
 // root is the directory of the repository, dist the directory of the release, and drover the manager. Release and manager are
 // built for these tests.
@@ -43,6 +49,9 @@ func run(m *testing.M) (int, error) {
 	if root, err = filepath.Abs(filepath.Join("..", "..")); err != nil {
 		return 0, err
 	}
+	if currentVersion, nextVersion, err = versionsOfPages(); err != nil {
+		return 0, err
+	}
 	if dist, err = os.MkdirTemp("", "release-"); err != nil {
 		return 0, err
 	}
@@ -55,6 +64,18 @@ func run(m *testing.M) (int, error) {
 		return 0, err
 	}
 	return m.Run(), nil
+}
+
+func versionsOfPages() (current, next string, err error) {
+	makefile, err := os.ReadFile(filepath.Join(root, "scripts", "release.mk"))
+	if err != nil {
+		return "", "", err
+	}
+	parts := regexp.MustCompile(`(?m)^VERSION \?= ((v\d+\.\d+)\.\d+)$`).FindStringSubmatch(string(makefile))
+	if parts == nil {
+		return "", "", errors.New("scripts/release.mk has no default for VERSION")
+	}
+	return parts[1], parts[2] + ".998", nil
 }
 
 // command runs a program in a directory. After a failure, the error contains the output.

@@ -157,11 +157,9 @@ func TestRoleMayOnlyReadMetrics(t *testing.T) {
 
 // The kustomization of the page moves all objects and the subjects of the binding.
 func TestMonitoringInAnotherNamespace(t *testing.T) {
-	g, clone := NewWithT(t), t.TempDir()
+	g, folder := NewWithT(t), t.TempDir()
 	block := pages.Read(t, filepath.Join(root, "docs", "operate", "monitoring.md")).Take(t, "Adapt the objects", "resources:")
-	folder := filepath.Join(clone, "dist", "monitoring")
-	g.Expect(os.Symlink(filepath.Join(root, "config"), filepath.Join(clone, "config"))).To(Succeed())
-	g.Expect(os.MkdirAll(folder, 0o700)).To(Succeed())
+	save(t, filepath.Join(folder, monitoringFile), readText(t, dist, "release", monitoringFile))
 	g.Expect(os.WriteFile(filepath.Join(folder, "kustomization.yaml"), []byte(block.Text), 0o600)).To(Succeed())
 	relative, err := filepath.Rel(root, folder)
 	g.Expect(err).NotTo(HaveOccurred())

@@ -2,10 +2,12 @@ package release
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -43,6 +45,24 @@ func TestOneNamespace(t *testing.T) {
 			return resource == "apiextensions.k8s.io/customresourcedefinitions"
 		})
 		g.Expect(wide).To(BeEmpty(), "asked for objects of all namespaces")
+	}
+}
+
+// The released file has a variable wherever the sources have the namespace default. 123 must not become a number.
+func TestNamespacedComponentsAreTheSources(t *testing.T) {
+	g := NewWithT(t)
+	objects := released(t, "namespaced-components.yaml", map[string]string{"WATCHED_NAMESPACE": "123"})
+	sources := slices.Concat(kustomized(t, "config/namespaced/bootstrap"), kustomized(t, "config/namespaced/control-plane"))
+	var got, want []string
+	for _, object := range objects {
+		got = append(got, identity(object))
+	}
+	for _, object := range sources {
+		want = append(want, strings.Replace(identity(object), " default/", " 123/", 1))
+	}
+	g.Expect(got).To(ConsistOf(want))
+	for _, d := range all[appsv1.Deployment](t, objects, "Deployment") {
+		g.Expect(d.Spec.Template.Spec.Containers[0].Env).To(ContainElement(corev1.EnvVar{Name: "WATCHED_NAMESPACE", Value: "123"}))
 	}
 }
 

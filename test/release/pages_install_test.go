@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -13,64 +14,107 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/test/support/apiserver"
+	"github.com/drover-project/drover/test/support/pages"
 )
 
 // installs goes every way of the page on one site. The objects of a cluster outlive all of them.
 func (m manual) installs(t *testing.T, r *reader) {
 	g := NewWithT(t)
 	r.configureClusterctl(t, "providers:\n")
-	r.run(t, m.install.Take(t, "Install Drover", "clusterctl init"))
-	r.run(t, m.install.Take(t, "Two commands", "make install"))
-	r.serves(t, "v1.0.0")
+	r.run(t, m.install.Take(t, "One command", "clusterctl init"))
+	withKubectl := m.install.Take(t, "With kubectl", "kubectl apply")
+	r.run(t, withKubectl)
+	r.serves(t, currentVersion)
 	verify := m.install.Take(t, "Verify the installation", "--dry-run=server")
-	g.Expect(strings.Count(r.run(t, verify), "/probe created (server dry run)")).To(Equal(2))
-	// The two commands are enough for a cluster.
+	r.prints(t, verify, m.install.Take(t, "Verify the installation", "condition met"))
+	r.prints(t, m.install.Take(t, "Verify a download", "sha256sum"), m.install.Take(t, "Verify a download", ": OK"))
+	r.hasNoDifference(t)
 	cluster := m.createsCluster(t, r)
 	m.plugin(t, r)
 	m.followsRecipes(t, r)
+	r.findsEachDownload(t)
+	r.addsOptionalFiles(t)
 	r.run(t, typed("kubectl create serviceaccount mine && kubectl label serviceaccount mine app.kubernetes.io/part-of=drover"))
 	before := r.uids(t, cluster)
 
-	r.run(t, m.upgrade.Take(t, "Upgrade", "make install"))
-	r.serves(t, "v1.0.1")
+	r.run(t, withVersion(withKubectl, nextVersion))
+	r.serves(t, nextVersion)
 	traces(t, r)
 	m.removes(t, r)
 	if out, err := r.paste(verify.Text); err == nil {
 		t.Errorf("%s passes without Drover:\n%s", verify.Location, out)
 	}
 
-	withKubectl := m.install.Take(t, "With kubectl", "kubectl apply")
-	r.run(t, withKubectl)
-	r.serves(t, "v1.0.0")
-	r.hasNoDifference(t)
-	m.removes(t, r)
-
+	fromClone := m.installsFromClone(t, r)
 	r.run(t, typed("kubectl create namespace team-a"))
-	r.run(t, m.install.Take(t, "One namespace only", "kubectl kustomize"))
-	r.serves(t, "v1.0.0")
+	r.run(t, m.install.Take(t, "One namespace only", "kubectl apply"))
+	r.serves(t, currentVersion)
 	r.newCluster(t, "team-a", "first", nil).started(t)
-	out, err := r.paste(m.install.Take(t, "Two commands", "make install").Text)
+	out, err := r.paste(fromClone.Text)
 	g.Expect(err).To(HaveOccurred(), "make install has given the managers all namespaces")
 	g.Expect(out).To(ContainSubstring("--namespace="))
 	m.removes(t, r)
 	g.Expect(r.run(t, typed("kubectl -n team-a get rolebindings -o name"))).To(BeEmpty())
 
 	r.configureClusterctl(t, m.install.Take(t, "With clusterctl", "providers:").Text)
+	g.Expect(r.run(t, typed("clusterctl generate provider --control-plane rke2 --describe"))).To(ContainSubstring(r.hub.image(nextVersion)), "latest")
 	r.run(t, m.install.Take(t, "With clusterctl", "clusterctl init"))
-	r.serves(t, "v1.0.0")
-	r.run(t, m.upgrade.Take(t, "Upgrade", "clusterctl upgrade"))
-	r.serves(t, "v1.0.1")
+	r.serves(t, currentVersion)
+	r.run(t, withVersion(m.upgrade.Take(t, "Upgrade", "clusterctl upgrade"), nextVersion))
+	r.serves(t, nextVersion)
 	r.run(t, m.upgrade.Take(t, "Remove", "clusterctl delete"))
 	m.removes(t, r)
 	g.Expect(r.uids(t, cluster)).To(Equal(before))
 	r.run(t, typed("kubectl get serviceaccount mine"))
 }
 
+// installsFromClone installs, upgrades and removes Drover with make, and returns the block of the installation.
+func (m manual) installsFromClone(t *testing.T, r *reader) pages.Block {
+	g, own := NewWithT(t), r.registry+"/team/drover:"
+	block := m.install.Take(t, "From a clone", "make install")
+	r.run(t, block)
+	r.servesImage(t, own+currentVersion)
+	r.run(t, typed(strings.ReplaceAll(block.Text, " IMAGE=", " VERSION="+nextVersion+" IMAGE=")))
+	r.servesImage(t, own+nextVersion)
+	m.removes(t, r)
+
+	r.run(t, typed("make manifests IMAGE=registry.example.com/team/drover"))
+	r.configureClusterctl(t, "providers:\n- {name: rke2, type: BootstrapProvider, url: 'file://"+r.folder+"/dist/repository/bootstrap-rke2/latest/bootstrap-components.yaml'}\n")
+	g.Expect(r.run(t, typed("clusterctl generate provider --bootstrap rke2 --describe"))).To(ContainSubstring(own + currentVersion))
+
+	inRepository := *r
+	inRepository.folder = root
+	inRepository.run(t, m.install.Take(t, "From a clone", "go install"))
+	g.Expect(filepath.Join(r.home, "go", "bin", "kubectl-drover")).To(BeARegularFile())
+	return block
+}
+
+// findsEachDownload checks the addresses on all pages, also on those whose commands do not run here.
+func (r *reader) findsEachDownload(t *testing.T) {
+	found := r.run(t, typed(`git -C "$REPOSITORY" grep -ohE 'https://github.com/drover-project/drover/releases/[d]ownload/v[^ ")]+' -- '*.md' | sort -u`))
+	NewWithT(t).Expect(found).To(ContainSubstring("/drover.yaml"))
+	for address := range strings.FieldsSeq(found) {
+		r.run(t, typed("curl -fsS --fail-early '"+address+"' >/dev/null"))
+	}
+}
+
+// addsOptionalFiles applies the files of other pages. No controller of Argo CD or Cluster API runs.
+func (r *reader) addsOptionalFiles(t *testing.T) {
+	g := NewWithT(t)
+	r.run(t, typed("kubectl create namespace argocd && kubectl -n argocd create configmap argocd-cm --from-literal=url=mine"))
+	r.run(t, readPage(t, "operate/gitops.md").Take(t, "Argo CD", "argocd-cm.yaml"))
+	g.Expect(r.run(t, typed("kubectl -n argocd get configmap argocd-cm -o jsonpath={.data}"))).To(And(ContainSubstring("_RKE2ControlPlane"), ContainSubstring("mine")))
+
+	register, _, _ := strings.Cut(readPage(t, "operate/in-place-workers.md").Take(t, "Turn it on", "extension-config.yaml").Text, "&&")
+	g.Expect(r.run(t, typed(register))).To(ContainSubstring("/drover created"))
+	r.run(t, typed("kubectl delete extensionconfig drover"))
+}
+
 // hasNoDifference checks that the fields of the managers and of Kubernetes cause no conflict and no difference.
 func (r *reader) hasNoDifference(t *testing.T) {
 	t.Helper()
 	poll(t, func(context.Context) error {
-		out, err := r.paste("kubectl diff --server-side -f dist/release/drover.yaml")
+		out, err := r.paste("kubectl diff --server-side -f drover.yaml")
 		// kubectl reads each object twice. Only a write in between changes the resourceVersion: a dry run does not.
 		if err != nil && !strings.Contains(out, "\n+  resourceVersion:") {
 			t.Fatalf("kubectl diff: %v\n%s", err, out)
@@ -88,13 +132,7 @@ func (m manual) removes(t *testing.T, r *reader) {
 func (m manual) plugin(t *testing.T, r *reader) {
 	g := NewWithT(t)
 	r.run(t, m.install.Take(t, "The kubectl plugin", "tar -x"))
-	g.Expect(r.run(t, typed("kubectl drover version"))).To(ContainSubstring("v1.0.0"))
-	g.Expect(os.Remove(filepath.Join(r.home, ".local", "bin", "kubectl-drover"))).To(Succeed())
-
-	inRepository := *r
-	inRepository.clone = root
-	inRepository.run(t, m.install.Take(t, "The kubectl plugin", "go install"))
-	g.Expect(filepath.Join(r.home, "go", "bin", "kubectl-drover")).To(BeARegularFile())
+	g.Expect(r.run(t, typed("kubectl drover version"))).To(HavePrefix("Drover " + currentVersion))
 }
 
 // createsCluster returns the objects of the cluster.
@@ -104,6 +142,8 @@ func (m manual) createsCluster(t *testing.T, r *reader) []*unstructured.Unstruct
 		NewWithT(t).Expect(r.kube.Create(t.Context(), crd)).To(Succeed())
 	}
 	r.run(t, typed("kubectl wait crd/dev{cluster,machinetemplate}s.infrastructure.cluster.x-k8s.io --for=create --for=condition=Established --timeout=3m"))
+	// The release has each file of the directory templates.
+	NewWithT(t).Expect(os.Symlink(r.hub.files(currentVersion), filepath.Join(r.folder, "templates"))).To(Succeed())
 	out := r.run(t, readPage(t, "templates.md").Take(t, "Cluster templates", "| kubectl apply"))
 	NewWithT(t).Expect(out).To(ContainSubstring("rke2controlplane.controlplane.cluster.x-k8s.io/demo created"))
 	return released(t, "cluster-template.yaml", variables("default", "demo"))
@@ -112,7 +152,7 @@ func (m manual) createsCluster(t *testing.T, r *reader) []*unstructured.Unstruct
 // traces switches the decision trace on. The manager does not start if a directory in its arguments has lost its volume.
 func traces(t *testing.T, r *reader) {
 	page := readPage(t, "decision-trace.md")
-	save(t, filepath.Join(r.clone, "trace.yaml"), page.Take(t, "Switch on the trace", "op: add").Text)
+	save(t, filepath.Join(r.folder, "trace.yaml"), page.Take(t, "Switch on the trace", "op: add").Text)
 	r.run(t, page.Take(t, "Switch on the trace", "--patch-file"))
 	pod := r.deployment(t, components[1]).Spec.Template.Spec
 	g := NewWithT(t)
@@ -124,11 +164,13 @@ func traces(t *testing.T, r *reader) {
 // `make recipes-test`, so here their objects are only compared with what the commands have made.
 func (m manual) followsRecipes(t *testing.T, r *reader) {
 	g := NewWithT(t)
-	r.run(t, m.recipes.Take(t, "Air gap", "tar -c"))
-	g.Expect(strings.Fields(r.run(t, typed("tar -tzf dist/drover-v1.0.0.tar.gz")))).To(ContainElements(
-		"dist/image/index.json", "dist/release/drover.yaml", "dist/repository/bootstrap-rke2/v1.0.0/metadata.yaml"))
+	r.run(t, m.recipes.Take(t, "Air gap", "curl"))
+	r.run(t, m.recipes.Take(t, "Flux and Argo CD", "curl"))
+	r.run(t, m.recipes.Take(t, "Set a flag", "clusterctl generate yaml"))
+	limit := strings.NewReplacer("--max-concurrent-rollouts=0", "--max-concurrent-rollouts=5")
+	want := processed(t, "the file of the release", []byte(limit.Replace(readText(t, r.folder, "providers", "drover", "drover.yaml"))), nil)
+	g.Expect(reflect.DeepEqual(fromFile(t, r.folder, "drover.yaml"), want)).To(BeTrue(), "only the limit differs")
 
-	r.run(t, m.recipes.Take(t, "Recipes for installing", "make manifests"))
 	r.run(t, m.recipes.Take(t, "Cluster API Operator", "create configmap"))
 	objects := func(heading, kind string) []*unstructured.Unstructured {
 		block := m.recipes.Take(t, heading, "kind: "+kind)

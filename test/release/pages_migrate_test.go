@@ -32,7 +32,8 @@ func (m manual) migrates(t *testing.T, r *reader) {
 	g := NewWithT(t)
 	x := migration{m, r, newPredecessor(t)}
 	r.configureClusterctl(t, x.from.entries)
-	r.installsPlugin(t)
+	r.run(t, m.install.Take(t, "The kubectl plugin", "tar -x"))
+	x.downloads(t)
 	fetch := m.migrate.Take(t, "Return to CAPRKE2", "clusterctl generate provider")
 	pause := m.migrate.Take(t, "Pause", "migrate.sh pause")
 	for _, c := range components {
@@ -126,11 +127,11 @@ func (x migration) prepares(t *testing.T, replace pages.Block) {
 	x.site.install(t, x.from.secrets)
 	installed := slices.Concat(x.from.objects, x.from.secrets)
 	before := x.uids(t, installed)
-	x.run(t, x.migrate.Take(t, "Check and save", "make manifests"))
+	x.run(t, x.migrate.Take(t, "Check and save", "--dry-run"))
 	out, err := x.paste(replace.Text)
 	g.Expect(err).To(HaveOccurred(), "%s without the check of the image:\n%s", replace.Location, out)
 	x.run(t, x.migrate.Take(t, "Check and save", "migrate.sh check-image"))
-	x.run(t, typed("rm dist/release/drover.yaml dist/repository/control-plane-rke2/v1.0.0/*-components.yaml"))
+	x.run(t, typed("rm drover.yaml"))
 	for _, early := range []pages.Block{replace, x.migrate.Take(t, "Clean up", "migrate.sh clean-up")} {
 		out, err := x.paste(early.Text)
 		g.Expect(err).To(HaveOccurred(), "%s without Drover's files:\n%s", early.Location, out)
@@ -170,8 +171,14 @@ func (x migration) pauseFails(t *testing.T, pause pages.Block) {
 	NewWithT(t).Expect(err).To(MatchError("exit status 1"), out)
 }
 
+func (x migration) downloads(t *testing.T) {
+	const heading = "Migrate from CAPRKE2"
+	x.prints(t, x.migrate.Take(t, heading, "curl"), x.migrate.Take(t, heading, ": OK"))
+}
+
 func (x migration) checksAndPauses(t *testing.T) {
-	for _, step := range []string{"migrate.sh show", "migrate.sh save", "make manifests", "migrate.sh check-image"} {
+	x.downloads(t)
+	for _, step := range []string{"migrate.sh show", "migrate.sh save", "--dry-run", "migrate.sh check-image"} {
 		x.run(t, x.migrate.Take(t, "Check and save", step))
 	}
 	x.run(t, x.migrate.Take(t, "Pause", "migrate.sh pause"))
@@ -182,17 +189,17 @@ func (x migration) checksAndPauses(t *testing.T) {
 func (x migration) finishes(t *testing.T, replace pages.Block) {
 	g := NewWithT(t)
 	x.run(t, replace)
-	x.serves(t, "v1.0.0")
+	x.serves(t, currentVersion)
 	objects := droverObjects(t)
 	before := x.uids(t, objects)
 	x.run(t, x.migrate.Take(t, "Clean up", "migrate.sh clean-up"))
 	g.Expect(x.uids(t, objects)).To(Equal(before))
 	x.replaced(t, slices.Concat(x.from.objects, x.from.secrets), objects)
 	x.unmixed(t, objects)
-	x.serves(t, "v1.0.0")
+	x.serves(t, currentVersion)
 	x.run(t, x.migrate.Take(t, "End the pause", "migrate.sh resume"))
 	g.Expect(x.pauses(t)).To(Equal(pausedBefore))
-	x.run(t, x.migrate.Take(t, "Check the result", "migrate.sh verify"))
+	x.prints(t, x.migrate.Take(t, "Check the result", "migrate.sh verify"), x.migrate.Take(t, "Check the result", "No Machine"))
 }
 
 func (x migration) returns(t *testing.T, install pages.Block) {

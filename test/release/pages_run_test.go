@@ -3,15 +3,10 @@
 package release
 
 import (
-	"io"
-	"log"
-	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/google/go-containerregistry/pkg/registry"
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/test/support/pages"
@@ -19,28 +14,27 @@ import (
 
 // notRun contains the only commands of the pages that no test runs, with the reason.
 var notRun = map[string]string{
-	"kubectl krew install": "krew and its index come from the internet",
-	"skopeo copy":          "skopeo comes from the internet",
+	"kubectl krew install":   "krew and its index come from the internet",
+	"skopeo copy":            "skopeo comes from the internet",
+	"gh attestation verify":  "only GitHub signs build provenance",
+	"go install github.com/": "the tag does not exist before the release; test/goinstall installs a commit",
 }
 
-// TestPages runs the commands of the pages about installing, upgrading and migrating, and fails for a block that it does
-// not run.
+// TestPages publishes two releases on loopback, and runs the commands of the pages about installing, upgrading and
+// migrating outside of the repository. It fails for a block that it does not run.
 func TestPages(t *testing.T) {
 	t.Parallel()
 	g := NewWithT(t)
 	g.Expect(command(t.Context(), root, "make", filepath.Join(root, "bin", "clusterctl"))).To(Succeed())
-	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
-	t.Cleanup(images.Close)
-	clone := t.TempDir()
-	for _, part := range []string{"config", "scripts", "templates"} {
-		g.Expect(os.Symlink(filepath.Join(root, part), filepath.Join(clone, part))).To(Succeed())
-	}
+	h := startHub(t)
+	h.publish(t, currentVersion, "release", "push")
+	h.publish(t, nextVersion, "manifests", "push")
 	m := manual{readPage(t, "install.md"), readPage(t, "upgrade-drover.md"), readPage(t, "install-recipes.md"), readPage(t, "migrate-from-caprke2.md")}
 
 	ran := 0
 	follow := func(name string, steps func(*testing.T, *reader)) {
 		t.Run(name, func(t *testing.T) {
-			steps(t, newReader(t, startSite(t, images.Listener.Addr().String()), clone))
+			steps(t, newReader(t, h))
 			ran++
 		})
 	}
@@ -53,7 +47,7 @@ func TestPages(t *testing.T) {
 		for _, block := range page.Left() {
 			excused := usesHelm(block)
 			for start := range notRun {
-				excused = excused || (strings.HasPrefix(block.Text, start) && strings.Count(block.Text, "\n") == 1)
+				excused = excused || strings.Count("\n"+block.Text, "\n"+start) == strings.Count(block.Text, "\n")
 			}
 			if !excused {
 				t.Errorf("no test uses the block at %s:\n%s", block.Location, block.Text)

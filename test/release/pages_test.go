@@ -26,8 +26,7 @@ type manual struct{ install, upgrade, recipes, migrate *pages.Page }
 
 // usesHelm reports whether a block belongs to TestChartInstalls instead of TestPages.
 func usesHelm(block pages.Block) bool {
-	page, _, _ := strings.Cut(block.Location, ":")
-	return (page == "install.md" || page == "upgrade-drover.md") && (block.Heading == "With Helm" || strings.Contains(block.Text, "helm "))
+	return block.Heading == "Change settings" || strings.Contains(block.Text, "helm ")
 }
 
 func readPage(t *testing.T, name string) *pages.Page {
@@ -35,13 +34,18 @@ func readPage(t *testing.T, name string) *pages.Page {
 	return pages.Read(t, filepath.Join(root, "docs", name))
 }
 
-// serves checks that both managers have the image of a version, and that the API server reaches their webhooks.
+// serves checks that both managers have the published image of a version, and that the API server reaches their webhooks.
 func (r *reader) serves(t *testing.T, version string) {
+	t.Helper()
+	r.servesImage(t, r.hub.image(version))
+}
+
+func (r *reader) servesImage(t *testing.T, want string) {
 	t.Helper()
 	for _, c := range components {
 		image := r.deployment(t, c).Spec.Template.Spec.Containers[0].Image
-		if tagged, _, _ := strings.Cut(image, "@"); tagged != r.registry+"/team/drover:"+version {
-			t.Fatalf("the manager in %s has the image %s, want version %s from the registry of the user", c.namespace, image, version)
+		if tagged, _, _ := strings.Cut(image, "@"); tagged != want {
+			t.Fatalf("the manager in %s has the image %s, want %s", c.namespace, image, want)
 		}
 	}
 	meta := metav1.ObjectMeta{Namespace: "default", Name: "probe"}

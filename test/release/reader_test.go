@@ -22,32 +22,33 @@ import (
 // reader follows the pages on a site: with bash, kubectl, clusterctl and make, and with a new home directory.
 type reader struct {
 	*site
+	hub  *hub
 	home string
-	// clone is the working directory. It has config, scripts and templates of the repository, and its own dist.
-	clone string
-	env   []string
+	// folder is the working directory. It is outside of the repository, and empty at first.
+	folder string
+	env    []string
 }
 
 // makeWrapper runs make in the repository, with the directory dist of the reader. Linking takes most of the time, so a push
-// or a release that has succeeded is not repeated with the same arguments.
+// that has succeeded is not repeated with the same arguments.
 const makeWrapper = `#!/bin/sh
-case $1 in push | release) grep -qsxF "$*" "$PWD/made" && exit ;; esac
+case $1 in push) grep -qsxF "$*" "$PWD/made" && exit ;; esac
 "$REAL_MAKE" --no-print-directory -C "$REPOSITORY" DIST="$PWD/dist" "$@" && echo "$*" >>"$PWD/made"
 `
 
-func newReader(t *testing.T, s *site, clone string) *reader {
+func newReader(t *testing.T, h *hub) *reader {
 	t.Helper()
-	r := &reader{site: s, home: t.TempDir(), clone: clone}
+	s := startSite(t, h.registry)
+	r := &reader{site: s, hub: h, home: t.TempDir(), folder: t.TempDir()}
 	realMake, err := exec.LookPath("make")
 	if err != nil {
 		t.Fatal(err)
 	}
 	bin := filepath.Join(r.home, "bin")
 	save(t, filepath.Join(bin, "make"), makeWrapper)
-	for _, program := range []string{apiserver.Kubectl(t), filepath.Join(root, "bin", "clusterctl")} {
-		if err := os.Symlink(program, filepath.Join(bin, filepath.Base(program))); err != nil {
-			t.Fatal(err)
-		}
+	save(t, filepath.Join(bin, "clusterctl"), fmt.Sprintf("#!/bin/sh\n%s exec %q \"$@\"\n", h.forClusterctl, filepath.Join(root, "bin", "clusterctl")))
+	if err := os.Symlink(apiserver.Kubectl(t), filepath.Join(bin, "kubectl")); err != nil {
+		t.Fatal(err)
 	}
 	// Go keeps its settings and caches.
 	settings, err := exec.CommandContext(t.Context(), "go", "env", "GOENV", "GOCACHE", "GOMODCACHE").Output()
@@ -75,9 +76,24 @@ func (r *reader) installsPlugin(t *testing.T) {
 	}
 }
 
-// filled replaces the placeholders of the pages.
+// filled replaces the placeholders of the pages, and the addresses of downloads.
 func (r *reader) filled(text string) string {
-	return strings.NewReplacer("registry.example.com", r.registry, "/path/to/drover", r.clone, "linux_amd64", "linux_"+runtime.GOARCH).Replace(text)
+	return strings.NewReplacer("registry.example.com", r.registry, "linux_amd64", "linux_"+runtime.GOARCH,
+		"https://github.com"+downloads, r.hub.web+downloads, "oci://ghcr.io", "--plain-http oci://"+r.registry, "ghcr.io", r.registry).Replace(text)
+}
+
+// withVersion returns a block for another release.
+func withVersion(block pages.Block, version string) pages.Block {
+	block.Text = strings.ReplaceAll(block.Text, currentVersion[1:], version[1:])
+	return block
+}
+
+// prints runs a block, and checks that the output ends as the page shows.
+func (r *reader) prints(t *testing.T, block, shown pages.Block) {
+	t.Helper()
+	if out := r.run(t, block); !strings.HasSuffix(out, shown.Text) {
+		t.Errorf("%s shows another output than:\n%s", shown.Location, out)
+	}
 }
 
 // run runs a block and returns the output. Every command must succeed.
@@ -95,7 +111,7 @@ func (r *reader) run(t *testing.T, block pages.Block) string {
 // paste runs commands in bash. Without options bash continues after a failure, as in a terminal.
 func (r *reader) paste(text string, options ...string) (string, error) {
 	cmd := exec.CommandContext(r.broken, "bash", append(options, "-c", r.filled(text))...)
-	cmd.Dir, cmd.Env = r.clone, slices.Concat(r.env, []string{"PWD=" + r.clone})
+	cmd.Dir, cmd.Env = r.folder, slices.Concat(r.env, []string{"PWD=" + r.folder})
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	out, err := cmd.CombinedOutput()

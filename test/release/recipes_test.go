@@ -4,17 +4,13 @@ package release
 
 import (
 	"context"
-	"io"
-	"log"
-	"net/http/httptest"
-	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/go-containerregistry/pkg/registry"
 	. "github.com/onsi/gomega"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -22,10 +18,7 @@ import (
 	"github.com/drover-project/drover/test/support/pages"
 )
 
-const (
-	firstVersion, nextVersion = "v1.0.0", "v1.0.1"
-	limitFlag                 = "--max-concurrent-rollouts="
-)
+const limitFlag = "--max-concurrent-rollouts="
 
 // recipes is a reader of the page with the recipes.
 type recipes struct {
@@ -35,13 +28,13 @@ type recipes struct {
 
 // TestRecipes installs and upgrades Drover with the real controllers of other projects.
 func TestRecipes(t *testing.T) {
-	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
-	t.Cleanup(images.Close)
-	clone := t.TempDir()
-	NewWithT(t).Expect(os.Symlink(filepath.Join(root, "scripts"), filepath.Join(clone, "scripts"))).To(Succeed())
+	h := startHub(t)
+	// The migration needs checksums.txt.
+	h.publish(t, currentVersion, "release", "push")
+	h.publish(t, nextVersion, "manifests", "push")
 	follow := func(name string, steps func(recipes, *testing.T)) {
 		t.Run(name, func(t *testing.T) {
-			steps(recipes{newReader(t, startSite(t, images.Listener.Addr().String()), clone), readPage(t, "install-recipes.md")}, t)
+			steps(recipes{newReader(t, h), readPage(t, "install-recipes.md")}, t)
 		})
 	}
 	follow("operator", recipes.withOperator)
@@ -52,16 +45,7 @@ func TestRecipes(t *testing.T) {
 // take returns a block of the page for a version.
 func (r recipes) take(t *testing.T, heading, text, version string) pages.Block {
 	t.Helper()
-	block := r.page.Take(t, heading, text)
-	block.Text = strings.ReplaceAll(block.Text, firstVersion, version)
-	return block
-}
-
-func (r recipes) builds(t *testing.T, version string) {
-	t.Helper()
-	block := r.page.Take(t, "Recipes for installing", "make manifests")
-	block.Text = strings.ReplaceAll(block.Text, " IMAGE=", " VERSION="+version+" IMAGE=")
-	r.run(t, block)
+	return withVersion(r.page.Take(t, heading, text), version)
 }
 
 // withFile runs a command, in which FILE is a file with a content.
@@ -129,8 +113,7 @@ func (r recipes) followsOperatorSteps(t *testing.T, version string) {
 func (r recipes) withOperator(t *testing.T) {
 	g := NewWithT(t)
 	operator := r.startOperator(t)
-	r.builds(t, firstVersion)
-	r.followsOperatorSteps(t, firstVersion)
+	r.followsOperatorSteps(t, currentVersion)
 	cluster := r.createsLabCluster(t)
 	before := r.uids(t, cluster)
 
@@ -143,18 +126,17 @@ func (r recipes) withOperator(t *testing.T) {
 	r.hasLimit(t, "5")
 
 	t.Log("without the version in the selector, the Operator does not upgrade")
-	r.builds(t, nextVersion)
 	r.run(t, r.take(t, operatorHeading, "create configmap", nextVersion))
 	providers := r.take(t, operatorHeading, "kind: BootstrapProvider", nextVersion).Text
 	r.withFile(t, "kubectl apply -f FILE", strings.ReplaceAll(providers, ", provider.cluster.x-k8s.io/version: "+nextVersion, ""))
 	g.Eventually(operator.Log, patience, 100*time.Millisecond).Should(ContainSubstring("multiple ConfigMaps match selector"))
-	r.serves(t, firstVersion)
+	r.serves(t, currentVersion)
 
 	r.followsOperatorSteps(t, nextVersion)
 	g.Expect(r.limit(t)).To(Equal("5"))
 
 	t.Log("the Operator needs the old ConfigMaps no longer")
-	r.run(t, typed("kubectl delete configmaps -A -l provider.cluster.x-k8s.io/version="+firstVersion))
+	r.run(t, typed("kubectl delete configmaps -A -l provider.cluster.x-k8s.io/version="+currentVersion))
 	r.setsLimitByHand(t)
 	r.run(t, typed("kubectl annotate --overwrite "+provider+" test/reconcile=2"))
 	r.hasLimit(t, "5")
@@ -177,7 +159,10 @@ func (r recipes) migratesWithOperator(t *testing.T) {
 	const previous = "v0.25.0"
 	for _, text := range []string{"create configmap", "kind: BootstrapProvider", "installedVersion"} {
 		block := r.take(t, operatorHeading, text, previous)
-		block.Text = strings.NewReplacer("dist/repository/$provider-rke2", from.folder+"/$provider-rke2", "drover", "caprke2").Replace(block.Text)
+		// CAPRKE2's files are in a directory.
+		block.Text = regexp.MustCompile(`(?m)^curl .*\n`).ReplaceAllString(block.Text, "")
+		files := "=" + from.folder + "/$provider-rke2/$version/"
+		block.Text = strings.NewReplacer("=$provider-components", files+"$provider-components", "=metadata.yaml", files+"metadata.yaml", "drover", "caprke2").Replace(block.Text)
 		if block.Language == "yaml" {
 			r.withFile(t, "kubectl apply -f FILE", block.Text)
 		} else {
@@ -189,15 +174,15 @@ func (r recipes) migratesWithOperator(t *testing.T) {
 	before := r.uids(t, cluster)
 
 	migrate := readPage(t, "migrate-from-caprke2.md")
-	r.builds(t, firstVersion)
 	r.installsPlugin(t)
+	r.run(t, migrate.Take(t, "Migrate from CAPRKE2", "curl"))
 	r.run(t, migrate.Take(t, "Check and save", "check-migration"))
 	r.run(t, migrate.Take(t, "Pause", "migrate.sh pause"))
-	r.followsOperatorSteps(t, firstVersion)
+	r.followsOperatorSteps(t, currentVersion)
 	r.run(t, migrate.Take(t, "Clean up", "migrate.sh clean-up"))
 	r.run(t, migrate.Take(t, "End the pause", "migrate.sh resume"))
 	r.replaced(t, slices.Concat(from.objects, from.secrets), droverObjects(t))
-	r.serves(t, firstVersion)
+	r.serves(t, currentVersion)
 	NewWithT(t).Expect(r.uids(t, cluster)).To(Equal(before))
 }
 
@@ -207,17 +192,20 @@ func (r recipes) withFlux(t *testing.T) {
 	flux := installers.StartFlux(t, r.config, "flux-system")
 	kustomization := flux.Apply(r.page.Take(t, "Flux and Argo CD", "kind: Kustomization").Text)
 	files := map[string]string{}
+	download := func(version string) {
+		t.Helper()
+		const file = "providers/drover/drover.yaml"
+		r.run(t, r.take(t, "Flux and Argo CD", "curl", version))
+		files[file] = readText(t, r.folder, file)
+	}
 	commit := func() {
 		t.Helper()
-		manifests, err := os.ReadFile(filepath.Join(r.clone, "dist", "release", "drover.yaml"))
-		g.Expect(err).NotTo(HaveOccurred())
-		files["providers/drover/drover.yaml"] = string(manifests)
 		flux.Commit(files)
 		flux.Ready(kustomization)
 	}
-	r.builds(t, firstVersion)
+	download(currentVersion)
 	commit()
-	r.serves(t, firstVersion)
+	r.serves(t, currentVersion)
 	kept := r.createsLabCluster(t)
 	for _, object := range droverObjects(t) {
 		if object.GetKind() == "CustomResourceDefinition" {
@@ -233,7 +221,7 @@ func (r recipes) withFlux(t *testing.T) {
 	commit()
 	g.Expect(r.limit(t)).To(Equal("5"))
 
-	r.builds(t, nextVersion)
+	download(nextVersion)
 	commit()
 	r.serves(t, nextVersion)
 	g.Expect(r.limit(t)).To(Equal("5"))

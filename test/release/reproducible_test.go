@@ -2,8 +2,10 @@ package release
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -31,10 +33,11 @@ func TestReleaseIsReproducible(t *testing.T) {
 	for name, data := range first {
 		g.Expect(bytes.Equal(second[name], data)).To(BeTrue(), name+" differs")
 	}
-	g.Expect(first).To(And(HaveLen(15), HaveKey("drover-1.0.3.tgz"), HaveKey("drover.yaml"), HaveKey("drover-monitoring.yaml"), HaveKey("bootstrap-components.yaml"), HaveKey("control-plane-components.yaml"), HaveKey("metadata.yaml"),
-		HaveKey("cluster-template.yaml"), HaveKey("cluster-template-lab.yaml"), HaveKey("cluster-template-vsphere.yaml"),
-		HaveKey("cluster-template-metal3.yaml"), HaveKey("cluster-template-openstack.yaml"), HaveKey("cluster-template-aws.yaml"),
-		HaveKey("cluster-template-topology.yaml"), HaveKey("cluster-template-ssh.yaml"), HaveKey("clusterclass-rke2-example.yaml")))
+	g.Expect(slices.Collect(maps.Keys(first))).To(ConsistOf(
+		filepath.Base(chart()), "drover.yaml", "bootstrap-components.yaml", "control-plane-components.yaml", "namespaced-components.yaml", "metadata.yaml",
+		"drover-monitoring.yaml", "drover-dashboard.json", "migrate.sh", "extension-config.yaml", "argocd-cm.yaml", "kubeconfig-policy.yaml",
+		"cluster-template.yaml", "cluster-template-lab.yaml", "cluster-template-vsphere.yaml", "cluster-template-metal3.yaml", "cluster-template-openstack.yaml",
+		"cluster-template-aws.yaml", "cluster-template-topology.yaml", "cluster-template-ssh.yaml", "clusterclass-rke2-example.yaml"))
 }
 
 func contents(t *testing.T, folder string) map[string][]byte {

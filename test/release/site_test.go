@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"os"
@@ -105,17 +104,7 @@ func (s *site) connect(w http.ResponseWriter, r *http.Request) {
 		if err != nil {
 			break
 		}
-		defer manager.Close() //nolint:errcheck // the connection has ended
-		caller, _, err := http.NewResponseController(w).Hijack()
-		if err != nil {
-			break
-		}
-		_, _ = io.WriteString(caller, "HTTP/1.1 200 OK\r\n\r\n")
-		go func() {
-			_, _ = io.Copy(caller, manager)
-			_ = caller.Close()
-		}()
-		_, _ = io.Copy(manager, caller)
+		join(w, manager)
 		return
 	}
 	http.Error(w, "no pod is ready", http.StatusBadGateway)
