@@ -48,7 +48,7 @@ func (u *upgrade) etcdVersion() []Finding {
 	joining := version.EtcdIn(u.Target)
 	if joining == (version.Etcd{}) {
 		return []Finding{finding(Unknown, "this plugin does not know the etcd version of %s", u.Target).
-			advise("upgrade the plugin, or compare the release notes of RKE2 with " + model.Manual + "operate/etcd-upgrade.md")}
+			advise("upgrade the plugin, or compare the release notes of RKE2 with %s", model.Manual+"operate/etcd-upgrade.md")}
 	}
 	var found []Finding
 	var versions []string

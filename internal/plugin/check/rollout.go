@@ -40,7 +40,7 @@ func (u *upgrade) waits() []Finding {
 	}
 	p := u.Plan.Value
 	for _, why := range p.Paused {
-		found = append(found, finding(Blocked, "%s", why).advise("end the pause ("+model.Manual+"operate/pause.md)"))
+		found = append(found, finding(Blocked, "%s", why).advise("end the pause (%s)", model.Manual+"operate/pause.md"))
 	}
 	for _, w := range p.Waits {
 		switch other := reportedBy[w.Rule]; {

@@ -13,8 +13,8 @@ import (
 const clockAllowance = time.Hour
 
 func (u *upgrade) snapshot() []Finding {
+	const noBucket = "the control plane has no bucket, so "
 	var (
-		noBucket  = "the control plane has no bucket, so "
 		setBucket = "set up a bucket (" + model.Manual + "operate/bucket.md)"
 		copyFirst = "copy the file from the host before the upgrade (" + model.Manual + "operate/without-bucket.md)"
 	)
@@ -22,7 +22,7 @@ func (u *upgrade) snapshot() []Finding {
 	if u.Backup.HasBucket {
 		return u.newestSnapshot("in the bucket", take)
 	}
-	risk := finding(Warning, noBucket+"Drover has no snapshot to restore").advise(setBucket + ", or copy a snapshot from a server")
+	risk := finding(Warning, noBucket+"Drover has no snapshot to restore").advise("%s, or copy a snapshot from a server", setBucket)
 	if u.Backup.OnHost {
 		risk.Message = noBucket + "its snapshots die with the disk of the server"
 	}

@@ -9,7 +9,7 @@ import (
 
 // taskPods returns one finding for all Nodes whose pod admission changes in the same way.
 func (u *upgrade) taskPods() []Finding {
-	advice := "see " + model.Manual + "node-tasks.md#a-pod-that-does-not-run"
+	page := model.Manual + "node-tasks.md#a-pod-that-does-not-run"
 	var found, kinds []Finding
 	nodes := map[Finding][]string{}
 	for _, pod := range u.TaskPods {
@@ -18,12 +18,12 @@ func (u *upgrade) taskPods() []Finding {
 		case !pod.Trial.Known:
 			kind = finding(Unknown, "%s", pod.Trial.Reason)
 		case trial.Refusal != "":
-			found = append(found, finding(Blocked, "%s", trial.Refusal).advise(advice))
+			found = append(found, finding(Blocked, "%s", trial.Refusal).advise("see %s", page))
 			continue
 		case len(trial.Fatal) > 0:
-			kind = finding(Blocked, "a policy changes %s, so the task's pod can't work", strings.Join(trial.Fatal, ", ")).advise(advice)
+			kind = finding(Blocked, "a policy changes %s, so the task's pod can't work", strings.Join(trial.Fatal, ", ")).advise("see %s", page)
 		case len(trial.Doubtful) > 0:
-			kind = finding(Unknown, "a policy changes %s, so the task's pod may not work", some(trial.Doubtful)).advise(advice)
+			kind = finding(Unknown, "a policy changes %s, so the task's pod may not work", some(trial.Doubtful)).advise("see %s", page)
 		default:
 			continue
 		}

@@ -21,7 +21,7 @@ func (u *upgrade) workers() []Finding {
 	case w.Desired == 0:
 		return orPassed(nil, "the cluster has no workers with Machines")
 	case w.Available == 0:
-		return []Finding{finding(Blocked, "no worker is available (%d desired)", w.Desired).advise("repair the workers (" + model.RunbookWorkersUnavailable + ")")}
+		return []Finding{finding(Blocked, "no worker is available (%d desired)", w.Desired).advise("repair the workers (%s)", model.RunbookWorkersUnavailable)}
 	}
 	var found []Finding
 	for _, g := range w.Groups {

@@ -148,7 +148,7 @@ func (o Outlook) serverText(s forecast.Server) string {
 	case r.RollsBack:
 		explain.WriteLine(&b, "  revert   yes, by the host from a snapshot, if RKE2 is not healthy within %s; later writes are lost", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
 	default:
-		explain.WriteLine(&b, "  revert   no, because the previous release may not read the new data ("+model.Manual+"operate/in-place.md)")
+		explain.WriteLine(&b, "  revert   no, because the previous release may not read the new data (%s)", model.Manual+"operate/in-place.md")
 	}
 	return b.String()
 }
