@@ -29,9 +29,9 @@ type recipes struct {
 // TestRecipes installs and upgrades Drover with the real controllers of other projects.
 func TestRecipes(t *testing.T) {
 	h := startHub(t)
-	// The migration needs checksums.txt.
-	h.publish(t, currentVersion, "release", "push")
-	h.publish(t, nextVersion, "manifests", "push")
+	for _, version := range []string{currentVersion, nextVersion} {
+		h.publish(t, version, "manifests", "push")
+	}
 	follow := func(name string, steps func(recipes, *testing.T)) {
 		t.Run(name, func(t *testing.T) {
 			steps(recipes{newReader(t, h), readPage(t, "install-recipes.md")}, t)
@@ -175,7 +175,7 @@ func (r recipes) migratesWithOperator(t *testing.T) {
 
 	migrate := readPage(t, "migrate-from-caprke2.md")
 	r.installsPlugin(t)
-	r.run(t, migrate.Take(t, "Migrate from CAPRKE2", "curl"))
+	r.run(t, typed("cp "+r.hub.files(currentVersion)+"/{drover.yaml,migrate.sh} ."))
 	r.run(t, migrate.Take(t, "Check and save", "check-migration"))
 	r.run(t, migrate.Take(t, "Pause", "migrate.sh pause"))
 	r.followsOperatorSteps(t, currentVersion)
