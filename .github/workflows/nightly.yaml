@@ -82,7 +82,7 @@ jobs:
         download rke2/install.sh https://get.rke2.io
         echo "$RKE2_VERSIONS, as published" >rke2/ORIGIN
         for version in $RKE2_VERSIONS; do
-          for file in rke2.linux-amd64.tar.gz rke2-images.linux-amd64.tar.zst sha256sum-amd64.txt; do
+          for file in rke2.linux-amd64.tar.gz rke2-images{,-flannel}.linux-amd64.tar.zst sha256sum-amd64.txt; do
             download "rke2/$version/$file" "https://github.com/rancher/rke2/releases/download/${version/+/%2B}/$file"
           done
           (cd "rke2/$version" && sha256sum --check --ignore-missing sha256sum-amd64.txt)

@@ -55,8 +55,8 @@ func migrationCommand() *cobra.Command {
 		Use:   "check-migration -f FILE",
 		Short: "Find what a migration from CAPRKE2 would lose",
 		Long:  migrationHelp(),
-		Example: "  kubectl drover check-migration -f dist/release/drover.yaml\n" +
-			"  kubectl drover check-migration -f dist/release/drover.yaml --accept-loss spec.agentConfig.example",
+		Example: "  kubectl drover check-migration -f drover.yaml\n" +
+			"  kubectl drover check-migration -f drover.yaml --accept-loss spec.agentConfig.example",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}

@@ -142,8 +142,6 @@ func (m manual) createsCluster(t *testing.T, r *reader) []*unstructured.Unstruct
 		NewWithT(t).Expect(r.kube.Create(t.Context(), crd)).To(Succeed())
 	}
 	r.run(t, typed("kubectl wait crd/dev{cluster,machinetemplate}s.infrastructure.cluster.x-k8s.io --for=create --for=condition=Established --timeout=3m"))
-	// The release has each file of the directory templates.
-	NewWithT(t).Expect(os.Symlink(r.hub.files(currentVersion), filepath.Join(r.folder, "templates"))).To(Succeed())
 	out := r.run(t, readPage(t, "templates.md").Take(t, "Create and delete a cluster", "| kubectl apply"))
 	NewWithT(t).Expect(out).To(ContainSubstring("rke2controlplane.controlplane.cluster.x-k8s.io/demo created"))
 	return released(t, "cluster-template.yaml", variables("default", "demo"))

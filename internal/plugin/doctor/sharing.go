@@ -127,7 +127,7 @@ func (i *installation) extension(context.Context) []check.Finding {
 }
 
 func (i *installation) kubeconfig(ctx context.Context) []check.Finding {
-	const advice = "set the chart value kubeconfigPolicy.enabled, or apply config/kubeconfig-policy"
+	const advice = "set the chart value kubeconfigPolicy.enabled, or apply kubeconfig-policy.yaml of the release"
 	binding := &admissionv1.ValidatingAdmissionPolicyBinding{}
 	for _, object := range []client.Object{&admissionv1.ValidatingAdmissionPolicy{}, binding} {
 		switch err := i.Client.Get(ctx, client.ObjectKey{Name: kubeconfigPolicy}, object); {

@@ -49,8 +49,8 @@ func install(ctx context.Context, management *harness.Installation) *platform {
 	// With one slot, a single stuck rollout fills a fleet.
 	values := p.block("fleetLabel:", "maxConcurrentRollouts: 5", "maxConcurrentRollouts: 1", "waveSoakTime: 1h", "waveSoakTime: "+soakTime.String())
 	harness.Require(os.WriteFile(filepath.Join(home, "values.yaml"), []byte(values), 0o600))
-	// The lab's build has made the chart, and another build would replace files that other scenarios use.
-	p.must(ctx, p.block("helm upgrade", "make manifests", "true", "--wait", "--wait --timeout="+harness.Patience.String()))
+	// The lab's build has made the chart.
+	p.must(ctx, p.block("helm upgrade", "oci://ghcr.io/drover-project/charts/drover", "dist/release/drover-*.tgz", "--wait", "--wait --timeout="+harness.Patience.String()))
 	r.WaitWebhooks(ctx)
 	return p
 }
