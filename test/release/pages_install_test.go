@@ -2,7 +2,6 @@ package release
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
