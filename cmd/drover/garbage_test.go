@@ -83,7 +83,8 @@ func TestCollectionsGoOnAfterTheWork(t *testing.T) {
 	paceCollections(time.Millisecond)
 	forced := []metrics.Sample{{Name: "/gc/cycles/forced:gc-cycles"}}
 	for range 6000 {
-		if metrics.Read(forced); forced[0].Value.Uint64() >= 3 {
+		metrics.Read(forced)
+		if forced[0].Value.Uint64() >= 3 {
 			return
 		}
 		time.Sleep(10 * time.Millisecond)

@@ -1,20 +1,13 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/version"
 )
 
-const (
-	// WaitForCharts is the name of the rule that waits for RKE2's charts.
-	WaitForCharts = "wait_for_charts"
-	// chartsRecheck is longer than other short waits, because each observation reads the content of all charts.
-	chartsRecheck = 5 * time.Second
-)
+// WaitForCharts is the name of the rule that waits for RKE2's charts.
+const WaitForCharts = "wait_for_charts"
 
 // waitForCharts holds the next healthy server of a change in place. The first server does not wait,
 // and neither does an unhealthy server, because the change may be the repair. The rules that replace servers have the
@@ -39,35 +32,4 @@ var waitForCharts = Rule{
 		}
 		return wait(v.chartWait())
 	},
-}
-
-// chartsHold reports whether the deletion of a server waits for a chart. Only a healthy server with an older release
-// than the desired one does, so neither a repair nor a revert waits.
-func (v *view) chartsHold(m *model.Machine) bool {
-	if v.PendingChart == nil || v.IsUnhealthy(m) {
-		return false
-	}
-	running, runningErr := version.Parse(m.RunningVersion())
-	desired, desiredErr := version.Parse(v.ControlPlane.Version)
-	return runningErr == nil && desiredErr == nil && running.Compare(desired) < 0
-}
-
-func (v *view) chartWait() model.Wait {
-	chart := v.PendingChart
-	w := model.Wait{
-		Rule: WaitForCharts, Cause: model.CauseWork,
-		Message: fmt.Sprintf("the next server waits for HelmChart %s: %s", chart.Name, chart.Problem), Recheck: chartsRecheck,
-		Blockers: []model.Blocker{{Kind: "HelmChart", Name: chart.Name, Since: v.Now.Add(-chart.For), Unblock: "wait until the chart is rolled out"}},
-	}
-	if chart.Name == "" {
-		w.Message = "the next server waits, because the charts of RKE2 can't be read: " + chart.Problem
-		w.Blockers[0] = v.clusterBlocker("wait until the workload cluster can be read")
-	}
-	if chart.For < SlowCharts {
-		return w
-	}
-	if chart.Name != "" {
-		w.Blockers[0].Unblock = "correct the cause, or ignore the chart (" + model.Manual + "operate/in-place-fails.md)"
-	}
-	return forOperator(w, model.CauseOverdue, model.RemedyCorrectBlocker)
 }

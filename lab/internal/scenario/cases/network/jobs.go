@@ -94,7 +94,8 @@ func (c *cluster) checkWaitsForFlannel(ctx context.Context, disturbed func() int
 	var message string
 	c.WaitNone(ctx, "the wait for flannel", func(ctx context.Context) []string {
 		for _, w := range c.TypedPlane(ctx).Status.Waits {
-			if message = w.Message; w.Rule == "wait_for_charts" && strings.Contains(message, flannelSet) {
+			message = w.Message
+			if w.Rule == "wait_for_charts" && strings.Contains(message, flannelSet) {
 				return nil
 			}
 		}

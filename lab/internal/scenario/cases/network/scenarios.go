@@ -93,7 +93,8 @@ func playReplace(ctx context.Context, r *harness.Run) {
 	var first string
 	c.WaitNone(ctx, "the first new Node", func(ctx context.Context) []string {
 		for _, m := range c.ServersAt(ctx, harness.VersionNew) {
-			if first = m.Status.NodeRef.Name; first != "" {
+			first = m.Status.NodeRef.Name
+			if first != "" {
 				return nil
 			}
 		}

@@ -67,7 +67,8 @@ func startTraffic(ctx context.Context, c *harness.Cluster) *traffic {
 	t := &traffic{Cluster: c}
 	c.WaitNone(ctx, "the first answer of the Service", func(ctx context.Context) []string {
 		results := t.results(ctx)
-		if t.before = slices.IndexFunc(results, func(r web.Result) bool { return r.Failure == "" }); t.before < 0 {
+		t.before = slices.IndexFunc(results, func(r web.Result) bool { return r.Failure == "" })
+		if t.before < 0 {
 			return []string{"no call was answered"}
 		}
 		return nil

@@ -25,8 +25,8 @@ import (
 // provider is the name that clusterctl has for k0smotron.
 const provider = "k0sproject-k0smotron"
 
-// template is the file that the reader has downloaded.
-const template = "cluster-template-ssh.yaml"
+// downloaded is the template that the reader has fetched from the release.
+const downloaded = "cluster-template-ssh.yaml"
 
 // Guide is the scenario ssh-hosts.
 var Guide = harness.Scenario{

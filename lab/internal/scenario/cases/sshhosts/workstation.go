@@ -28,7 +28,7 @@ func newWorkstation(ctx context.Context, r *harness.Run, releases repository.Rep
 	w := workstation{clone: filepath.Join(r.Dir, "clone"), tools: filepath.Join(r.Dir, "tools")}
 	bin := harness.Must(beside.Dir())
 	harness.Require(errors.Join(os.Mkdir(w.clone, 0o700), os.Mkdir(w.tools, 0o700),
-		os.Symlink(filepath.Join(bin, "..", "templates", template), filepath.Join(w.clone, template)),
+		os.Symlink(filepath.Join(bin, "..", "templates", downloaded), filepath.Join(w.clone, downloaded)),
 		os.Symlink(filepath.Join(bin, "kube"), filepath.Join(w.tools, "kubectl"))))
 	tool := harness.Must(clusterctl.Beside(filepath.Join(w.tools, "home")))
 	harness.Require(tool.WriteScript(filepath.Join(w.tools, "clusterctl"), releases.Config()))
