@@ -58,7 +58,9 @@ type PendingChart struct {
 	// Name is empty if the charts could not be read.
 	Name    string `json:"name,omitzero"`
 	Problem string `json:"problem"`
-	// For is how long Drover has seen any chart pending, by Drover's own clock.
+	// PodsLeft is the number of pods that all charts still have to update.
+	PodsLeft int `json:"podsLeft,omitzero"`
+	// For is how long Drover has seen any chart pending with this number, by Drover's own clock.
 	For time.Duration `json:"forNanoseconds,omitzero"`
 }
 

@@ -14,12 +14,17 @@ const chartsRecheck = 5 * time.Second
 // chartsHold reports whether the deletion of a server waits for a chart. Only a healthy server with an older release
 // than the desired one does, so neither a repair nor a revert waits.
 func (v *view) chartsHold(m *model.Machine) bool {
-	if v.PendingChart == nil || v.IsUnhealthy(m) {
-		return false
-	}
+	return v.PendingChart != nil && !v.IsUnhealthy(m) && v.compareRelease(m) < 0
+}
+
+// compareRelease compares the release of a server with the desired one. The result is 0 if either is invalid.
+func (v *view) compareRelease(m *model.Machine) int {
 	running, runningErr := version.Parse(m.RunningVersion())
 	desired, desiredErr := version.Parse(v.ControlPlane.Version)
-	return runningErr == nil && desiredErr == nil && running.Compare(desired) < 0
+	if runningErr != nil || desiredErr != nil {
+		return 0
+	}
+	return running.Compare(desired)
 }
 
 func (v *view) chartWait() model.Wait {
@@ -37,7 +42,7 @@ func (v *view) chartWait() model.Wait {
 		return w
 	}
 	if chart.Name != "" {
-		w.Blockers[0].Unblock = "correct the cause, or ignore the chart (" + model.Manual + "operate/in-place-fails.md)"
+		w.Blockers[0].Unblock = "correct the cause, or ignore the chart (" + model.RunbookChartNotReady + ")"
 	}
 	return forOperator(w, model.CauseOverdue, model.RemedyCorrectBlocker)
 }

@@ -15,6 +15,7 @@ func TestNextServerWaitsForCharts(t *testing.T) {
 		{name: "pending", given: inPlace(3, changed(2), pending(cilium)), rule: plan.WaitForCharts, blames: "rke2-cilium"},
 		{name: "unknown", given: inPlace(3, changed(2), pending(model.PendingChart{Problem: "timeout"})), rule: plan.WaitForCharts, blames: "demo"},
 		{name: "a repair does not wait", given: inPlace(3, changed(2), pending(cilium), crashing(1, "kube-scheduler")), action: model.AnnounceRestart{Machine: "cp-1"}},
+		{name: "nor does the way back", given: inPlace(3, changed(2), pending(cilium), machine(3, func(m *model.Machine) { m.Version = "v1.36.9+rke2r1" })), action: model.AnnounceRestart{Machine: "cp-3"}},
 		{name: "nor does a missing server", given: inPlace(3, changed(2), pending(cilium), replicas(5)), action: model.CreateMachine{Purpose: model.ScaleUp}},
 	})
 	mustSay(t, inPlace(3, changed(2), pending(cilium)), "HelmChart rke2-cilium: an image is missing")

@@ -30,6 +30,10 @@ var waitForCharts = Rule{
 		if len(candidates) == 0 || !traitsOf(candidates[0]).FollowsSchedule || slices.ContainsFunc(candidates, v.isRepairedByChange) {
 			return pass()
 		}
+		// Only the restart of such a server brings the charts back that the other servers can install.
+		if slices.ContainsFunc(candidates, func(m *model.Machine) bool { return v.compareRelease(m) > 0 }) {
+			return pass()
+		}
 		return wait(v.chartWait())
 	},
 }

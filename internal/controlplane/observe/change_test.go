@@ -6,6 +6,7 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -140,6 +141,11 @@ func TestChartsAreReadBetweenTwoServers(t *testing.T) {
 	g.Expect(observed(t, o, s).PendingChart).To(HaveField("Name", "rke2-cilium"))
 	now = now.Add(time.Minute)
 	g.Expect(observed(t, o, s).PendingChart).To(HaveField("For", time.Minute))
+	w.Create(w.Workload, &appsv1.DaemonSet{
+		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "cilium", Annotations: map[string]string{"meta.helm.sh/release-name": "rke2-cilium"}},
+		Status:     appsv1.DaemonSetStatus{DesiredNumberScheduled: 30, UpdatedNumberScheduled: 1},
+	})
+	g.Expect(observed(t, o, s).PendingChart).To(And(HaveField("PodsLeft", 29), HaveField("For", time.Duration(0))), "each step of a rollout begins the time again")
 	s.ControlPlane.Annotations = map[string]string{controlplanev1.IgnoredChartsAnnotation: "a,rke2-cilium"}
 	g.Expect(observed(t, o, s).PendingChart).To(BeNil())
 	w.Connected = false

@@ -33,15 +33,11 @@ func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, observed 
 			reader.TooOld = append(reader.TooOld, m.NodeName)
 		}
 	}
-	name, problem, err := reader.Pending(ctx)
-	switch {
-	case err != nil:
+	chart, err := reader.Pending(ctx)
+	if err != nil {
 		return &model.PendingChart{Problem: err.Error()}
-	case name == "":
-		return nil
-	default:
-		return &model.PendingChart{Name: name, Problem: problem}
 	}
+	return chart
 }
 
 func hasPrepared(m model.Machine) bool {

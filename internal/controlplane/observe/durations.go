@@ -76,7 +76,7 @@ func (o *Observer) durations(s *scope.Scope, observed *model.Observation, health
 		vip.HeldFor = t.age("virtual IP " + vip.Term)
 	}
 	if chart := observed.PendingChart; chart != nil {
-		chart.For = t.age("pending chart")
+		chart.For = t.age(fmt.Sprint("pending chart ", chart.PodsLeft))
 	}
 	o.memory.keep(string(s.Cluster.UID), t)
 	o.progress.follow(string(s.Cluster.UID), observed)

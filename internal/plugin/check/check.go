@@ -46,7 +46,7 @@ var checks = []struct {
 	{RemovedFlags, (*upgrade).removedFlags, "Blocked if the release has removed a flag or a feature gate of the control plane, a MachineDeployment or a MachinePool. " +
 		"Warns if admission warns."},
 	{Charts, (*upgrade).charts, "Blocked if the release would install an ingress controller that you have not chosen, or remove yours. " +
-		"Warns about charts that end or come, and names the CRDs that a chart takes over."},
+		"Warns about charts that end or come or are not rolled out, and names the CRDs that a chart takes over."},
 	{Hosts, (*upgrade).hosts, "Blocked if the kubelet would refuse a host, as with cgroup v1. " +
 		"Also blocked by a removed flag that only the Node of an up-to-date Machine has. Warns about other such flags, kernels and runtimes."},
 	{Budgets, (*upgrade).budgets, "Blocked if a PodDisruptionBudget (PDB) holds a pod that a drain evicts. " +

@@ -32,6 +32,8 @@ type Facts struct {
 	Settings []Settings
 	// Servers is what the servers have in common, with the facts about the cluster.
 	Servers Host
+	// PendingChart is a chart of RKE2 that is not rolled out now, nil for none.
+	PendingChart *model.PendingChart
 	// Hosts has one item for each Node.
 	Hosts model.Fact[[]Host]
 	// APIServers are the API servers with a lower minor version than the target.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/release"
 )
@@ -26,7 +27,20 @@ func (u *upgrade) charts() []Finding {
 	if reason, isUnread := u.Servers.Unread[OnHost]; isUnread && !slices.Contains(found, unknown(reason)[0]) {
 		found = append(found, unknown(reason)...)
 	}
-	return orPassed(append(found, u.beyondTable()...), "no known change of a chart affects the cluster")
+	return orPassed(slices.Concat(u.pendingChart(), found, u.beyondTable()), "no known change of a chart affects the cluster")
+}
+
+// pendingChart only warns, because the new release may be the repair.
+func (u *upgrade) pendingChart() []Finding {
+	switch chart := u.PendingChart; {
+	case chart == nil:
+		return nil
+	case chart.Name == "":
+		return []Finding{finding(Warning, "the state of RKE2's charts is unknown: %s", chart.Problem)}
+	default:
+		return []Finding{finding(Warning, "HelmChart %s is not rolled out, and can stop the upgrade after the first server: %s", chart.Name, chart.Problem).
+			advise("repair the chart first (%s)", model.RunbookChartNotReady)}
+	}
 }
 
 func (u *upgrade) ofServers(counts func(release.Finding) bool) []Finding {

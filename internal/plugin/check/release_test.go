@@ -6,6 +6,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -34,4 +35,14 @@ func TestChangedDefaultsBlockTheUpgrade(t *testing.T) {
 	u.Servers.After.Config.Set("cloud-provider-name", effective.Item{Text: "external"})
 	g.Expect(u.charts()).To(HaveExactElements(And(HaveField("Result", Blocked), HaveField("Advice", ContainSubstring("ingressController: [none]")))))
 	g.Expect(u.version()).To(HaveExactElements(And(HaveField("Result", Blocked), HaveField("Message", ContainSubstring("two cloud controllers")))))
+}
+
+func TestAPendingChartIsAWarning(t *testing.T) {
+	g, u := NewWithT(t), ready()
+	u.to("v1.36.4+rke2r1")
+	g.Expect(u.charts()).To(HaveExactElements(HaveField("Result", Passed)))
+	u.PendingChart = &model.PendingChart{Name: "rke2-coredns", Problem: "no image"}
+	g.Expect(u.charts()).To(HaveExactElements(And(HaveField("Result", Warning), HaveField("Message", MatchRegexp("rke2-coredns.*no image")))))
+	u.PendingChart = &model.PendingChart{Problem: "timeout"}
+	g.Expect(u.charts()).To(HaveExactElements(And(HaveField("Result", Warning), HaveField("Message", ContainSubstring("unknown: timeout")))))
 }

@@ -200,6 +200,10 @@ func (p *proposal) writeCluster(console *operate.Console, c *cluster) {
 	if fields := p.inFiles(c); len(fields) > 0 {
 		console.Field("Files", "afterwards, update your manifests, or applying them again downgrades the workers: %s", strings.Join(fields, ", "))
 	}
+	// RKE2 writes its charts only when a server starts.
+	if plan := p.plans[c.key]; checked.GoesBack && plan.LosesHosts && plan.Replaced == 0 {
+		console.Field("Charts", "if a removed server has run, restart RKE2 on one server afterwards, or the charts of the newer release stay")
+	}
 	if reason, _ := desired.Hold(c.plane); reason != "" {
 		console.Field("Hold", "%s; no server is begun before: %s", reason, c.command("resume"))
 	}

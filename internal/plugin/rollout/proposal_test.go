@@ -31,3 +31,20 @@ func TestARefusedVersionHasNoPlanAndNoSkip(t *testing.T) {
 	g.Expect(blockedBy(check.Budgets)).To(And(ContainSubstring("1 replaced"), ContainSubstring("--skip")))
 	g.Expect(blockedBy(check.Version)).To(And(ContainSubstring("choose another version"), Not(ContainSubstring("1 replaced")), Not(ContainSubstring("--skip"))))
 }
+
+func TestAWayBackWithoutANewServerAsksForARestart(t *testing.T) {
+	g, w := NewWithT(t), &world{}
+	w.cluster("prod", reporttest.OldVersion, "1")
+	key := w.keys[0]
+	c, err := readOne(t.Context(), w.client(t), key)
+	g.Expect(err).NotTo(HaveOccurred())
+	written := func(plan check.Plan) string {
+		var out bytes.Buffer
+		p := &proposal{target: target, checks: map[client.ObjectKey]check.Cluster{key: {GoesBack: true}}, plans: map[client.ObjectKey]check.Plan{key: plan}}
+		p.writeCluster(operate.NewConsole(nil, &out), c)
+		return out.String()
+	}
+	g.Expect(written(check.Plan{LosesHosts: true})).To(ContainSubstring("restart RKE2"))
+	g.Expect(written(check.Plan{LosesHosts: true, Replaced: 1})).NotTo(ContainSubstring("restart RKE2"))
+	g.Expect(written(check.Plan{InPlace: 1})).NotTo(ContainSubstring("restart RKE2"))
+}

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/podowner"
 )
@@ -51,20 +52,20 @@ type Reader struct {
 // mostCharts limits the requests that run at the same time. RKE2 has about 20 charts.
 const mostCharts = 200
 
-// Pending returns the first chart that is not rolled out, and what the chart waits for. The name is empty if there is none.
-func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
+// Pending returns the first chart that is not rolled out, and what the chart waits for, or nil.
+func (r Reader) Pending(ctx context.Context) (*model.PendingChart, error) {
 	ctx, cancel := workload.ForCalls(ctx, 3)
 	defer cancel()
 	charts, err := r.bundled(ctx)
 	if err != nil || len(charts) == 0 {
-		return "", "", err
+		return nil, err
 	}
 	if len(charts) > mostCharts {
-		return "", "", workload.Refuse("Drover refuses a workload cluster with more than %d charts of RKE2", mostCharts)
+		return nil, workload.Refuse("Drover refuses a workload cluster with more than %d charts of RKE2", mostCharts)
 	}
 	owners, err := r.owners(ctx)
 	if err != nil {
-		return "", "", err
+		return nil, err
 	}
 	// A far cluster has no time for one request after the other.
 	problems, errs := make([]string, len(charts)), make([]error, len(charts))
@@ -75,13 +76,24 @@ func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
 	wg.Wait()
 	for i := range charts {
 		if errs[i] != nil {
-			return "", "", fmt.Errorf("failed to read the state of HelmChart %s: %w", charts[i].GetName(), errs[i])
+			return nil, fmt.Errorf("failed to read the state of HelmChart %s: %w", charts[i].GetName(), errs[i])
 		}
 		if problems[i] != "" {
-			return charts[i].GetName(), problems[i], nil
+			return &model.PendingChart{Name: charts[i].GetName(), Problem: problems[i], PodsLeft: podsLeft(charts, owners)}, nil
 		}
 	}
-	return "", "", nil
+	return nil, nil
+}
+
+// podsLeft counts the pods of all charts that still have to be updated.
+func podsLeft(charts []unstructured.Unstructured, owners []podowner.Owner) (left int) {
+	for i := range owners {
+		owner := &owners[i]
+		if slices.ContainsFunc(charts, func(chart unstructured.Unstructured) bool { return chart.GetName() == chartOf(owner) }) {
+			left += int(max(owner.ToUpdate-owner.Updated, 0))
+		}
+	}
+	return left
 }
 
 // owners returns the DaemonSets, and those Deployments of RKE2's namespace that are being rolled out. CoreDNS has no
@@ -107,7 +119,8 @@ func (r Reader) owners(ctx context.Context) ([]podowner.Owner, error) {
 }
 
 func (r Reader) problemOf(ctx context.Context, chart *unstructured.Unstructured, owners []podowner.Owner) (string, error) {
-	if problem, err := r.installation(ctx, chart); problem != "" || err != nil {
+	problem, blocked, err := r.installation(ctx, chart)
+	if problem != "" || err != nil {
 		return problem, err
 	}
 	for i := range owners {
@@ -115,7 +128,7 @@ func (r Reader) problemOf(ctx context.Context, chart *unstructured.Unstructured,
 			continue
 		}
 		if problem, err := r.rollout(ctx, &owners[i]); problem != "" || err != nil {
-			return problem, err
+			return problem + blocked, err
 		}
 	}
 	return "", nil
@@ -147,30 +160,37 @@ func chartOf(owner *podowner.Owner) string {
 	return owner.Annotations[releaseAnnotation]
 }
 
-// installation returns why the present content of a chart is not installed, "" if it is.
-func (r Reader) installation(ctx context.Context, chart *unstructured.Unstructured) (string, error) {
+// installation returns why the present content of a chart is not installed, "" if it is or if no wait would help. blocked
+// is the end of a sentence about a Job that needs a newer server: that Job may be the user's repair of a rollout.
+func (r Reader) installation(ctx context.Context, chart *unstructured.Unstructured) (problem, blocked string, err error) {
 	// Until the controller has copied new content into the ConfigMap, the Job is that of the previous content.
 	content, _, _ := unstructured.NestedString(chart.Object, "spec", "chartContent")
 	copied := &corev1.ConfigMap{}
 	key := client.ObjectKey{Namespace: chart.GetNamespace(), Name: "chart-content-" + chart.GetName()}
 	if err := r.Client.Get(ctx, key, copied); client.IgnoreNotFound(err) != nil {
-		return "", err
+		return "", "", err
 	}
 	if copied.Data[chart.GetName()+".tgz.base64"] != content {
-		return "the Helm controller of RKE2 has not begun to install the chart", nil
+		return "the Helm controller of RKE2 has not begun to install the chart", "", nil
 	}
 	job := &batchv1.Job{}
 	key.Name = "helm-install-" + chart.GetName()
 	if err := r.Client.Get(ctx, key, job); apierrors.IsNotFound(err) {
-		return "Job " + key.String() + " does not exist", nil
+		return "Job " + key.String() + " does not exist", "", nil
 	} else if err != nil || job.Status.Succeeded > 0 {
-		return "", err
+		return "", "", err
 	}
 	pods, err := r.podsOf(ctx, job.Namespace, job.Spec.Selector)
-	if err != nil || pods.allExcused() {
-		return "", err
+	switch {
+	case err != nil:
+		return "", "", err
+	case !pods.allExcused():
+		return "Job " + key.String() + " has not completed" + pods.problem, "", nil
+	case pods.needsNewerServer:
+		return "", "; Job " + key.String() + " can't change the chart while it asks a server with the previous release", nil
+	default:
+		return "", "", nil
 	}
-	return "Job " + key.String() + " has not completed" + pods.problem, nil
 }
 
 // rollout returns why a DaemonSet or Deployment is not rolled out, "" if it is.

@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/charts"
 )
@@ -57,10 +58,16 @@ func newSite(name string) *site {
 
 func (s *site) pending(t *testing.T) (name, problem string) {
 	t.Helper()
+	chart := s.read(t)
+	return chart.Name, chart.Problem
+}
+
+func (s *site) read(t *testing.T) model.PendingChart {
+	t.Helper()
 	s.reader.Client = fake.NewClientBuilder().WithObjects(s.chart, s.content, s.job, s.set, s.dns, s.pod, s.node).Build()
-	name, problem, err := s.reader.Pending(t.Context())
+	chart, err := s.reader.Pending(t.Context())
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
-	return name, problem
+	return ptr.Deref(chart, model.PendingChart{})
 }
 
 func lacksImage(s *site) {
@@ -108,6 +115,7 @@ func TestPendingChart(t *testing.T) {
 	type changes = []func(*site)
 	const pulling = "DaemonSet kube-system/net has 1 of 3 pods up-to-date and available: pod net-a is not ready on Node a (ImagePullBackOff)"
 	const unready = "Job kube-system/helm-install-rke2-cilium has not completed: pod net-a is not ready on Node a"
+	const blocked = "; Job kube-system/helm-install-rke2-cilium can't change the chart while it asks a server with the previous release"
 	const failing = unready + " (CrashLoopBackOff)"
 	for name, c := range map[string]struct {
 		changes changes
@@ -124,7 +132,8 @@ func TestPendingChart(t *testing.T) {
 		"no server is too old":            {changes{helmFails}, failing},
 		"Helm runs again":                 {changes{helmFails, helmRunsAgain, anotherIsOld}, unready},
 		"Helm has never run":              {changes{helmFails, lacksImage, bootstraps, ownIsOld}, unready + " (ImagePullBackOff)"},
-		"a failed Job excuses no rollout": {changes{helmFails, ownIsOld, func(s *site) { s.set.Generation = 2 }}, "the rollout of DaemonSet kube-system/net has not begun"},
+		"a failed Job excuses no rollout": {changes{helmFails, ownIsOld, func(s *site) { s.set.Generation = 2 }}, "the rollout of DaemonSet kube-system/net has not begun" + blocked},
+		"an evicted pod remains":          {changes{dnsRollsOut, func(s *site) { s.pod.Status = corev1.PodStatus{Phase: corev1.PodFailed} }}, "Deployment kube-system/dns has 1 of 2 pods up-to-date and available"},
 		"a Deployment rolls out":          {changes{dnsRollsOut}, "Deployment kube-system/dns has 1 of 2 pods up-to-date and available"},
 		"a Deployment is paused":          {changes{dnsRollsOut, func(s *site) { s.dns.Spec.Paused = true }}, ""},
 		"a Deployment only lacks a pod":   {changes{func(s *site) { s.dns.Status.AvailableReplicas = 1 }}, ""},
@@ -158,4 +167,15 @@ func TestDaemonSetOfCalicosOperator(t *testing.T) {
 	rollsOut(s)
 	chart, _ := s.pending(t)
 	NewWithT(t).Expect(chart).To(Equal("rke2-calico"))
+}
+
+func TestOnlyPodsOfChartsAreLeft(t *testing.T) {
+	g, s := NewWithT(t), newSite("rke2-cilium")
+	rollsOut(s)
+	g.Expect(s.read(t).PodsLeft).To(Equal(2))
+	s = newSite("rke2-cilium")
+	rollsOut(s)
+	installs(s)
+	s.set.Annotations = nil
+	g.Expect(s.read(t)).To(And(HaveField("Name", "rke2-cilium"), HaveField("PodsLeft", 0)))
 }

@@ -19,6 +19,8 @@ import (
 type pods struct {
 	// excused counts the pods that no wait makes ready.
 	excused int
+	// needsNewerServer is true if that is why a pod is excused.
+	needsNewerServer bool
 	// problem describes one of the other pods, for the end of a sentence. Empty if there is none.
 	problem string
 }
@@ -34,7 +36,8 @@ func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.Lab
 	}
 	for i := range list {
 		pod := &list[i]
-		if podowner.IsReady(pod) && pod.DeletionTimestamp == nil {
+		hasEnded := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+		if (podowner.IsReady(pod) || hasEnded) && pod.DeletionTimestamp == nil {
 			continue
 		}
 		excused, err := r.isExcused(ctx, pod)
@@ -46,6 +49,7 @@ func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.Lab
 			return out, nil
 		}
 		out.excused++
+		out.needsNewerServer = out.needsNewerServer || r.needsNewerServer(pod)
 	}
 	return out, nil
 }

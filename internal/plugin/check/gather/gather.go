@@ -74,6 +74,7 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 	for name, read := range map[check.Name]func(){
 		check.RemovedAPIs:  func() { f.APIServers = r.apiServers(ctx) },
 		check.RemovedFlags: func() { f.Settings = r.settings(ctx) },
+		check.Charts:       func() { f.PendingChart = r.pendingChart(ctx) },
 		check.Hosts:        func() { f.Hosts = fact(r.hosts(ctx)) },
 		check.Budgets:      func() { f.Holds = fact(r.holds(ctx, servers, f.Plan.Known)) },
 		check.TaskPods:     func() { f.TaskPods = r.taskPods(ctx, servers, f.Plan.Known) },

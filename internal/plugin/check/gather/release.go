@@ -14,7 +14,10 @@ import (
 	"sigs.k8s.io/cluster-api/util/labels/format"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render"
@@ -47,6 +50,20 @@ func (r *reader) servers(ctx context.Context) check.Host {
 		r.learn(h, release.ForeignCRDs, func() ([]string, error) { return charts.Reader{Client: r.cluster.Workload.Client()}.ForeignCRDs(ctx) })
 	}
 	return h
+}
+
+// pendingChart returns a chart that the upgrade would wait for. The check reports an unreachable cluster in any case.
+func (r *reader) pendingChart(ctx context.Context) *model.PendingChart {
+	if r.unreachable != nil {
+		return nil
+	}
+	chart, err := charts.Reader{
+		Client: r.cluster.Workload.Client(), Ignored: desired.ListedIn(r.stored, controlplanev1.IgnoredChartsAnnotation), AirGapped: r.stored.Spec.AgentConfig.AirGapped,
+	}.Pending(ctx)
+	if err != nil {
+		return &model.PendingChart{Problem: err.Error()}
+	}
+	return chart
 }
 
 // listServerNodes returns the Nodes of the servers, sorted by name.
