@@ -50,7 +50,13 @@ func paceCollections(longestPause time.Duration) {
 	began, last, allocated := time.Now(), time.Now(), uint64(0)
 	rate, wasIdle := 0.0, false
 	// Only a collection notices that the work has ended, and Go would wait two minutes for each.
-	overdue := time.AfterFunc(longestPause, runtime.GC)
+	// The ticker repeats, because a collection that begins during the call below is followed by no call.
+	overdue := time.NewTicker(longestPause)
+	go func() {
+		for range overdue.C {
+			runtime.GC()
+		}
+	}()
 	afterEachCollection(func() {
 		metrics.Read(samples)
 		now, total := time.Now(), samples[1].Value.Uint64()
@@ -70,7 +76,7 @@ func paceCollections(longestPause time.Duration) {
 	})
 }
 
-// afterEachCollection calls a function after each garbage collection, never concurrently.
+// afterEachCollection calls a function after each garbage collection that begins between two calls.
 func afterEachCollection(do func()) {
 	// The allocator can combine small objects without pointers, which delays their cleanup.
 	runtime.AddCleanup(new(*int), func(do func()) {
