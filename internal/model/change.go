@@ -110,6 +110,11 @@ func RetryAfter(retries int) time.Duration {
 	return min(BlockedRetry<<min(max(retries, 0), 4), LongestBlockedRetry)
 }
 
+// HasPrepared reports whether the host has prepared a change, and has not begun the restart.
+func (m Machine) HasPrepared() bool {
+	return m.Change != nil && m.Change.Step == StepPrepare && m.Change.State == ChangeSucceeded
+}
+
 // Restarting reports whether the Machine is the one that restarts: from StepAnnounce until the change has ended.
 func (m Machine) Restarting() bool {
 	return m.Change != nil && m.Change.Step != StepPrepare && m.Change.Step != StepEnded

@@ -127,10 +127,7 @@ func TestChartsAreReadBetweenTwoServers(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)
 	w.AddServer(0)
 	w.AddServer(1)
-	chart := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart"}}
-	chart.SetNamespace(metav1.NamespaceSystem)
-	chart.SetName("rke2-cilium")
-	chart.SetAnnotations(map[string]string{"helm.cattle.io/chart-url": "https://example.com/cilium.tgz"})
+	chart := bundledChart("rke2-cilium")
 	w.Create(w.Workload, chart)
 	now, o := time.Now(), observer(w, &network{})
 	o.Now = func() time.Time { return now }
@@ -205,14 +202,15 @@ func TestChartsAreReadBeforeADeletion(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)
 	w.AddServer(0)
 	w.AddServer(1)
-	chart := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart"}}
-	chart.SetNamespace(metav1.NamespaceSystem)
-	chart.SetName("rke2-coredns")
-	chart.SetAnnotations(map[string]string{"helm.cattle.io/chart-url": "https://example.com/coredns.tgz"})
+	chart := bundledChart("rke2-coredns")
 	labels := map[string]string{"helmcharts.helm.cattle.io/chart": chart.GetName()}
 	named := metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "helm-install-rke2-coredns", Labels: labels}
 	w.Create(w.Workload, chart)
 	w.Create(w.Workload, &batchv1.Job{ObjectMeta: named, Spec: batchv1.JobSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}}})
+	w.Create(w.Workload, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+		Namespace: metav1.NamespaceSystem, Name: "sh.helm.release.v1.rke2-coredns.v1",
+		Labels: map[string]string{"owner": "helm", "name": chart.GetName(), "version": "1", "status": "deployed"},
+	}})
 	s, o := w.Scope(), observer(w, &network{})
 	w.Create(w.Workload, &corev1.Pod{
 		ObjectMeta: named, Spec: corev1.PodSpec{HostNetwork: true, NodeName: s.Machines["m0"].Status.NodeRef.Name},
@@ -232,4 +230,12 @@ func TestChartsAreReadBeforeADeletion(t *testing.T) {
 	g.Expect(pendingWith(1, nextKubernetes, "m0")).To(HaveField("Name", "rke2-coredns"), "the Job fails on the new server")
 	g.Expect(pendingWith(1, nextKubernetes, "m1")).To(BeNil(), "the Job fails on the old server")
 	g.Expect(pendingWith(1, "v1.36.3+rke2r9", "m1")).To(HaveField("Name", "rke2-coredns"), "both have the same Kubernetes")
+}
+
+func bundledChart(name string) *unstructured.Unstructured {
+	chart := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart"}}
+	chart.SetNamespace(metav1.NamespaceSystem)
+	chart.SetName(name)
+	chart.SetAnnotations(map[string]string{"helm.cattle.io/chart-url": "https://example.com/chart.tgz"})
+	return chart
 }

@@ -4,11 +4,8 @@ import (
 	"context"
 	"slices"
 
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload/charts"
 )
 
@@ -20,40 +17,13 @@ func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, observed 
 	if w.session == nil {
 		return &model.PendingChart{Problem: w.problem}
 	}
-	reader := charts.Reader{
-		Client:    w.session.Workload.Client(),
-		Ignored:   desired.ListedIn(s.ControlPlane, controlplanev1.IgnoredChartsAnnotation),
-		AirGapped: s.ControlPlane.Spec.AgentConfig.AirGapped,
-	}
-	for _, m := range observed.Machines {
-		if !hasPrepared(m) && !m.UpToDate() {
-			reader.ToReplace = append(reader.ToReplace, m.NodeName)
-		}
-		if hasOlderKubernetes(m, observed.ControlPlane.Version) {
-			reader.TooOld = append(reader.TooOld, m.NodeName)
-		}
-	}
-	chart, err := reader.Pending(ctx)
-	if err != nil {
-		return &model.PendingChart{Problem: err.Error()}
-	}
-	return chart
-}
-
-func hasPrepared(m model.Machine) bool {
-	return m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded
-}
-
-func hasOlderKubernetes(m model.Machine, than string) bool {
-	running, runningErr := version.Parse(m.RunningVersion())
-	other, otherErr := version.Parse(than)
-	return runningErr == nil && otherErr == nil && version.IsDowngrade(other, running)
+	return charts.For(w.session.Workload.Client(), s.ControlPlane, observed).Pending(ctx)
 }
 
 // isBetweenRestarts reports whether a change in place has reached a server, and is prepared on the next one.
 func isBetweenRestarts(observed *model.Observation) bool {
 	hasChange := func(m model.Machine) bool { return m.UpToDate() && !m.Deleting }
-	isPrepared := func(m model.Machine) bool { return hasPrepared(m) && !m.IsDue(model.ForRotation) }
+	isPrepared := func(m model.Machine) bool { return m.HasPrepared() && !m.IsDue(model.ForRotation) }
 	return slices.ContainsFunc(observed.Machines, hasChange) && slices.ContainsFunc(observed.Machines, isPrepared) &&
 		!slices.ContainsFunc(observed.Machines, model.Machine.Restarting)
 }

@@ -34,26 +34,20 @@ const (
 
 var chartList = schema.GroupVersionKind{Group: "helm.cattle.io", Version: "v1", Kind: "HelmChartList"}
 
-// Reader reads the charts of one workload cluster.
-type Reader struct {
-	Client client.Reader
-	// Ignored are the names of charts that do not count.
-	Ignored []string
-	// AirGapped is true if workers, and the Nodes in ToReplace, may get the images of a release only with their own
-	// upgrade.
-	AirGapped bool
-	// ToReplace are the Nodes of the servers that get the release by a replacement.
-	ToReplace []string
-	// TooOld are the Nodes of the servers with an older Kubernetes than the release. Each chart demands the version of
-	// its release (charts/build-chart.sh of RKE2), so Helm fails when it asks one of these API servers.
-	TooOld []string
-}
-
 // mostCharts limits the requests that run at the same time. RKE2 has about 20 charts.
 const mostCharts = 200
 
-// Pending returns the first chart that is not rolled out, and what the chart waits for, or nil.
-func (r Reader) Pending(ctx context.Context) (*model.PendingChart, error) {
+// Pending returns the first chart that is not rolled out, and what the chart waits for, or nil. Charts that can't be
+// read are pending, without a name.
+func (r Reader) Pending(ctx context.Context) *model.PendingChart {
+	chart, err := r.firstPending(ctx)
+	if err != nil {
+		return &model.PendingChart{Problem: err.Error()}
+	}
+	return chart
+}
+
+func (r Reader) firstPending(ctx context.Context) (*model.PendingChart, error) {
 	ctx, cancel := workload.ForCalls(ctx, 3)
 	defer cancel()
 	charts, err := r.bundled(ctx)
@@ -186,11 +180,14 @@ func (r Reader) installation(ctx context.Context, chart *unstructured.Unstructur
 		return "", "", err
 	case !pods.allExcused():
 		return "Job " + key.String() + " has not completed" + pods.problem, "", nil
-	case pods.needsNewerServer:
-		return "", "; Job " + key.String() + " can't change the chart while it asks a server with the previous release", nil
-	default:
+	case !pods.mayNeedNewerServer:
 		return "", "", nil
 	}
+	// Only the log says why Helm has failed. The cause does not matter if the cluster still has the previous chart.
+	if deployed, err := r.isDeployed(ctx, chart); err != nil || !deployed {
+		return "Job " + key.String() + " has failed, and Helm has no deployed release of the chart", "", err
+	}
+	return "", "; Job " + key.String() + " can't change the chart while it asks a server with the previous release", nil
 }
 
 // rollout returns why a DaemonSet or Deployment is not rolled out, "" if it is.

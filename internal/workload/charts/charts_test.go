@@ -27,6 +27,8 @@ type site struct {
 	dns     *appsv1.Deployment
 	pod     *corev1.Pod
 	node    *corev1.Node
+	// records has the status of Helm's revisions.
+	records map[string]string
 }
 
 func newSite(name string) *site {
@@ -46,6 +48,8 @@ func newSite(name string) *site {
 		}},
 		pod:  &corev1.Pod{ObjectMeta: meta("net-a"), Spec: corev1.PodSpec{NodeName: "a"}},
 		node: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}},
+
+		records: map[string]string{"8": "superseded", "9": "deployed"},
 	}
 	s.pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 	s.set.Annotations = map[string]string{"meta.helm.sh/release-name": name}
@@ -64,11 +68,24 @@ func (s *site) pending(t *testing.T) (name, problem string) {
 
 func (s *site) read(t *testing.T) model.PendingChart {
 	t.Helper()
-	s.reader.Client = fake.NewClientBuilder().WithObjects(s.chart, s.content, s.job, s.set, s.dns, s.pod, s.node).Build()
-	chart, err := s.reader.Pending(t.Context())
-	NewWithT(t).Expect(err).NotTo(HaveOccurred())
-	return ptr.Deref(chart, model.PendingChart{})
+	cluster := fake.NewClientBuilder().WithObjects(s.chart, s.content, s.job, s.set, s.dns, s.pod, s.node, record("another", "20", "deployed"))
+	for revision, status := range s.records {
+		cluster.WithObjects(record(s.chart.GetName(), revision, status))
+	}
+	s.reader.Client = cluster.Build()
+	return ptr.Deref(s.reader.Pending(t.Context()), model.PendingChart{})
 }
+
+// record returns the Secret in which Helm keeps a revision.
+func record(chart, revision, status string) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+		Namespace: metav1.NamespaceSystem, Name: "sh.helm.release.v1." + chart + ".v" + revision,
+		Labels: map[string]string{"owner": "helm", "name": chart, "version": revision, "status": status},
+	}}
+}
+
+func halfInstalled(s *site) { s.records["10"] = "failed" }
+func uninstalled(s *site)   { s.records = nil }
 
 func lacksImage(s *site) {
 	s.pod.Status = corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}}}
@@ -116,19 +133,25 @@ func TestPendingChart(t *testing.T) {
 	const pulling = "DaemonSet kube-system/net has 1 of 3 pods up-to-date and available: pod net-a is not ready on Node a (ImagePullBackOff)"
 	const unready = "Job kube-system/helm-install-rke2-cilium has not completed: pod net-a is not ready on Node a"
 	const blocked = "; Job kube-system/helm-install-rke2-cilium can't change the chart while it asks a server with the previous release"
+	const broken = "Job kube-system/helm-install-rke2-cilium has failed, and Helm has no deployed release of the chart"
 	const failing = unready + " (CrashLoopBackOff)"
 	for name, c := range map[string]struct {
 		changes changes
 		want    string
 	}{
-		"rolled out":                      {},
-		"the Job is of previous content":  {changes{func(s *site) { s.content.Data["rke2-cilium.tgz.base64"] = "previous" }}, "the Helm controller of RKE2 has not begun to install the chart"},
-		"the Job is being replaced":       {changes{func(s *site) { s.job.Name = "other" }}, "Job kube-system/helm-install-rke2-cilium does not exist"},
-		"the Job runs":                    {changes{installs}, "Job kube-system/helm-install-rke2-cilium has not completed"},
-		"no Node can run the Job":         {changes{installs, unschedulable}, ""},
-		"Helm fails on an old server":     {changes{helmFails, bootstraps, ownIsOld}, ""},
-		"Helm fails on a new server":      {changes{helmFails, bootstraps, anotherIsOld}, failing},
-		"Helm may ask an old server":      {changes{helmFails, anotherIsOld}, ""},
+		"rolled out":                     {},
+		"the Job is of previous content": {changes{func(s *site) { s.content.Data["rke2-cilium.tgz.base64"] = "previous" }}, "the Helm controller of RKE2 has not begun to install the chart"},
+		"the Job is being replaced":      {changes{func(s *site) { s.job.Name = "other" }}, "Job kube-system/helm-install-rke2-cilium does not exist"},
+		"the Job runs":                   {changes{installs}, "Job kube-system/helm-install-rke2-cilium has not completed"},
+		"no Node can run the Job":        {changes{installs, unschedulable}, ""},
+		"Helm fails on an old server":    {changes{helmFails, bootstraps, ownIsOld}, ""},
+		"Helm fails on a new server":     {changes{helmFails, bootstraps, anotherIsOld}, failing},
+		"Helm may ask an old server":     {changes{helmFails, anotherIsOld}, ""},
+		"Helm has failed halfway":        {changes{helmFails, anotherIsOld, halfInstalled}, broken},
+		"Helm has removed the chart":     {changes{helmFails, bootstraps, ownIsOld, uninstalled}, broken},
+		"the chart has another namespace": {changes{helmFails, anotherIsOld, func(s *site) {
+			s.chart.Object["spec"] = map[string]any{"chartContent": "new", "targetNamespace": "other"}
+		}}, broken},
 		"no server is too old":            {changes{helmFails}, failing},
 		"Helm runs again":                 {changes{helmFails, helmRunsAgain, anotherIsOld}, unready},
 		"Helm has never run":              {changes{helmFails, lacksImage, bootstraps, ownIsOld}, unready + " (ImagePullBackOff)"},

@@ -1,12 +1,17 @@
 package charts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/workload"
 )
@@ -39,4 +44,24 @@ func (r Reader) ForeignCRDs(ctx context.Context) ([]string, error) {
 		}
 	}
 	return names, nil
+}
+
+// isDeployed reports whether Helm's newest record of a chart is that of a success. Helm keeps each revision in a Secret,
+// and writes none if it refuses the version of Kubernetes.
+func (r Reader) isDeployed(ctx context.Context, chart *unstructured.Unstructured) (bool, error) {
+	target, _, _ := unstructured.NestedString(chart.Object, "spec", "targetNamespace")
+	records := &metav1.PartialObjectMetadataList{}
+	records.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("SecretList"))
+	ofChart := client.MatchingLabels{"owner": "helm", "name": chart.GetName()}
+	if err := r.Client.List(ctx, records, client.InNamespace(cmp.Or(target, chart.GetNamespace())), ofChart); err != nil {
+		return false, fmt.Errorf("failed to list Helm's records: %w", err)
+	}
+	newest, status := 0, ""
+	for i := range records.Items {
+		labels := records.Items[i].Labels
+		if revision, err := strconv.Atoi(labels["version"]); err == nil && revision > newest {
+			newest, status = revision, labels["status"]
+		}
+	}
+	return status == "deployed", nil
 }

@@ -19,8 +19,8 @@ import (
 type pods struct {
 	// excused counts the pods that no wait makes ready.
 	excused int
-	// needsNewerServer is true if that is why a pod is excused.
-	needsNewerServer bool
+	// mayNeedNewerServer is true if that is why a pod is excused.
+	mayNeedNewerServer bool
 	// problem describes one of the other pods, for the end of a sentence. Empty if there is none.
 	problem string
 }
@@ -40,6 +40,11 @@ func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.Lab
 		if (podowner.IsReady(pod) || hasEnded) && pod.DeletionTimestamp == nil {
 			continue
 		}
+		if r.mayNeedNewerServer(pod) {
+			out.excused++
+			out.mayNeedNewerServer = true
+			continue
+		}
 		excused, err := r.isExcused(ctx, pod)
 		if err != nil {
 			return out, err
@@ -49,16 +54,12 @@ func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.Lab
 			return out, nil
 		}
 		out.excused++
-		out.needsNewerServer = out.needsNewerServer || r.needsNewerServer(pod)
 	}
 	return out, nil
 }
 
-// isExcused reports whether a pod has no Node to run on, or needs the upgrade of another Machine.
+// isExcused reports whether a pod has no Node to run on, or gets its image with the upgrade of another Machine.
 func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
-	if r.needsNewerServer(pod) {
-		return true, nil
-	}
 	if pod.Spec.NodeName == "" {
 		return podowner.Condition(pod, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable, nil
 	}
@@ -73,9 +74,9 @@ func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
 	return awaitsImage || workers.ReadyOf(node) == corev1.ConditionUnknown, nil
 }
 
-// needsNewerServer reports whether Helm has failed in a pod, and may have asked an API server that is too old. The Job
+// mayNeedNewerServer reports whether Helm has failed in a pod, and may have asked an API server that is too old. The Job
 // of a bootstrap chart has the network of its server, and asks that server. Other Jobs ask any server.
-func (r Reader) needsNewerServer(pod *corev1.Pod) bool {
+func (r Reader) mayNeedNewerServer(pod *corev1.Pod) bool {
 	if pod.Labels[jobLabel] == "" || !slices.ContainsFunc(pod.Status.ContainerStatuses, hasFailed) {
 		return false
 	}

@@ -14,9 +14,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/labels/format"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/effective"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/release"
@@ -57,13 +55,7 @@ func (r *reader) pendingChart(ctx context.Context) *model.PendingChart {
 	if r.unreachable != nil {
 		return nil
 	}
-	chart, err := charts.Reader{
-		Client: r.cluster.Workload.Client(), Ignored: desired.ListedIn(r.stored, controlplanev1.IgnoredChartsAnnotation), AirGapped: r.stored.Spec.AgentConfig.AirGapped,
-	}.Pending(ctx)
-	if err != nil {
-		return &model.PendingChart{Problem: err.Error()}
-	}
-	return chart
+	return charts.For(r.cluster.Workload.Client(), r.stored, r.observation).Pending(ctx)
 }
 
 // listServerNodes returns the Nodes of the servers, sorted by name.
