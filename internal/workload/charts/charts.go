@@ -171,23 +171,40 @@ func (r Reader) installation(ctx context.Context, chart *unstructured.Unstructur
 	key.Name = "helm-install-" + chart.GetName()
 	if err := r.Client.Get(ctx, key, job); apierrors.IsNotFound(err) {
 		return "Job " + key.String() + " does not exist", "", nil
-	} else if err != nil || job.Status.Succeeded > 0 {
+	} else if err != nil {
 		return "", "", err
+	}
+	return r.outcome(ctx, chart, job)
+}
+
+// outcome is installation for a Job of the present content.
+func (r Reader) outcome(ctx context.Context, chart *unstructured.Unstructured, job *batchv1.Job) (problem, blocked string, err error) {
+	name := "Job " + client.ObjectKeyFromObject(job).String()
+	status, err := r.helmStatus(ctx, chart)
+	if err != nil {
+		return "", "", err
+	}
+	if job.Status.Succeeded > 0 {
+		// The script of the Job also ends without an error after Helm has failed (entry of k3s-io/klipper-helm).
+		if status != "" && status != deployed {
+			return fmt.Sprintf("%s has ended, but Helm's newest release of the chart has the status %q", name, status), "", nil
+		}
+		return "", "", nil
 	}
 	pods, err := r.podsOf(ctx, job.Namespace, job.Spec.Selector)
 	switch {
 	case err != nil:
 		return "", "", err
 	case !pods.allExcused():
-		return "Job " + key.String() + " has not completed" + pods.problem, "", nil
+		return name + " has not completed" + pods.problem, "", nil
 	case !pods.mayNeedNewerServer:
 		return "", "", nil
+	case status != deployed:
+		return name + " has failed, and Helm has no deployed release of the chart", "", nil
+	default:
+		// Only the log says why Helm has failed. The cause does not matter, because the cluster still has the previous chart.
+		return "", "; " + name + " can't change the chart while it asks a server with the previous release", nil
 	}
-	// Only the log says why Helm has failed. The cause does not matter if the cluster still has the previous chart.
-	if deployed, err := r.isDeployed(ctx, chart); err != nil || !deployed {
-		return "Job " + key.String() + " has failed, and Helm has no deployed release of the chart", "", err
-	}
-	return "", "; Job " + key.String() + " can't change the chart while it asks a server with the previous release", nil
 }
 
 // rollout returns why a DaemonSet or Deployment is not rolled out, "" if it is.

@@ -46,15 +46,18 @@ func (r Reader) ForeignCRDs(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// isDeployed reports whether Helm's newest record of a chart is that of a success. Helm keeps each revision in a Secret,
+// deployed is the status of a revision that Helm has applied completely.
+const deployed = "deployed"
+
+// helmStatus returns the status of the newest revision of a chart, "" for none. Helm keeps each revision in a Secret,
 // and writes none if it refuses the version of Kubernetes.
-func (r Reader) isDeployed(ctx context.Context, chart *unstructured.Unstructured) (bool, error) {
+func (r Reader) helmStatus(ctx context.Context, chart *unstructured.Unstructured) (string, error) {
 	target, _, _ := unstructured.NestedString(chart.Object, "spec", "targetNamespace")
 	records := &metav1.PartialObjectMetadataList{}
 	records.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("SecretList"))
 	ofChart := client.MatchingLabels{"owner": "helm", "name": chart.GetName()}
 	if err := r.Client.List(ctx, records, client.InNamespace(cmp.Or(target, chart.GetNamespace())), ofChart); err != nil {
-		return false, fmt.Errorf("failed to list Helm's records: %w", err)
+		return "", fmt.Errorf("failed to list Helm's records: %w", err)
 	}
 	newest, status := 0, ""
 	for i := range records.Items {
@@ -63,5 +66,5 @@ func (r Reader) isDeployed(ctx context.Context, chart *unstructured.Unstructured
 			newest, status = revision, labels["status"]
 		}
 	}
-	return status == "deployed", nil
+	return status, nil
 }
