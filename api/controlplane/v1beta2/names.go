@@ -220,6 +220,12 @@ const (
 	// Set by Drover on: Machine.
 	PreTerminateHookCleanupAnnotation = "pre-terminate.delete.hook.machine.cluster.x-k8s.io/rke2-cleanup"
 
+	// PreTerminateHookDrainNeedsServerAnnotation keeps the host of a worker while the Machines of all servers are deleted,
+	// because Cluster API drains no Node in that time.
+	//
+	// Set by Drover on: Machine.
+	PreTerminateHookDrainNeedsServerAnnotation = "pre-terminate.delete.hook.machine.cluster.x-k8s.io/rke2-drain-needs-server"
+
 	// PreDrainHookLoadBalancerExclusionAnnotation blocks the drain until the server may leave and is removed from the
 	// load balancers. Drover restores a lost hook.
 	//
