@@ -70,13 +70,14 @@ func changesWorker(before, after *clusterv1.Machine) bool {
 	type state struct {
 		node, version, readiness, change string
 		isAvailable, isUpdating, isFree  bool
+		needsDrain                       bool
 	}
 	of := func(m *clusterv1.Machine) state {
 		w := workers.Worker{Machine: m}
 		return state{
 			node: m.Status.NodeRef.Name, version: m.Spec.Version, readiness: conditions.GetReason(m, clusterv1.MachineNodeReadyCondition),
 			change: m.Annotations[controlplanev1.AwaitsNodeAnnotation], isAvailable: conditions.IsTrue(m, clusterv1.MachineAvailableCondition),
-			isUpdating: workers.IsUpdating(m), isFree: w.Frozen()+w.Leaving()+w.Protected() == "",
+			isUpdating: workers.IsUpdating(m), isFree: w.Frozen()+w.Leaving()+w.Protected() == "", needsDrain: workers.NeedsDrain(m),
 		}
 	}
 	return workers.Is(after) && of(before) != of(after)

@@ -1,5 +1,5 @@
 // Package nodes gives each worker a Node of its own, and deletes the Nodes and node passwords of Machines that are gone.
-// The rules are in package plan/node.
+// The rules are in package plan/node. The package also keeps the hosts of workers while Cluster API drains no Node.
 //
 // A pass comes after the steps for servers that are due, and has a deadline. A failure is only reported and tried again.
 package nodes
@@ -112,15 +112,21 @@ func (k *Keeper) protect(ctx context.Context, machines []clusterv1.Machine, prot
 	return errors.Join(append(errs, ctx.Err())...)
 }
 
-// protectWorker repeats a write that meets a conflict, because Cluster API writes to each Machine when the servers fail.
 func (k *Keeper) protectWorker(ctx context.Context, m *clusterv1.Machine, protectedNodes sets.Set[string]) error {
-	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+	return k.onCurrent(ctx, m, func(m *clusterv1.Machine) error {
 		f := factsOfMachine(m)
 		f.DataMayChange = true
 		if node.Next(f) != node.Keep {
 			return nil
 		}
-		err := k.store(ctx, m, workers.NodeWait{AfterRestore: true, Protected: protectedNodes.Has(m.Status.NodeRef.Name)})
+		return k.store(ctx, m, workers.NodeWait{AfterRestore: true, Protected: protectedNodes.Has(m.Status.NodeRef.Name)})
+	})
+}
+
+// onCurrent repeats a write that meets a conflict, because Cluster API writes to each Machine when the servers fail.
+func (k *Keeper) onCurrent(ctx context.Context, m *clusterv1.Machine, write func(*clusterv1.Machine) error) error {
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		err := write(m)
 		if current := (&clusterv1.Machine{}); apierrors.IsConflict(err) && k.Live.Get(ctx, client.ObjectKeyFromObject(m), current) == nil {
 			m = current
 		}
@@ -130,8 +136,7 @@ func (k *Keeper) protectWorker(ctx context.Context, m *clusterv1.Machine, protec
 
 // Continue carries out the next steps. The workload cluster gets no request while the Machines stay as they were.
 func (k *Keeper) Continue(ctx context.Context, s *scope.Scope) {
-	isDeleted := !s.Cluster.DeletionTimestamp.IsZero() || !s.ControlPlane.DeletionTimestamp.IsZero()
-	if s.Paused() || isDeleted {
+	if s.Paused() || isDeleted(s) {
 		k.memories.forget(s.Cluster.UID)
 		return
 	}
@@ -150,6 +155,10 @@ func (k *Keeper) Continue(ctx context.Context, s *scope.Scope) {
 			k.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeWarning, NodesFailedEvent, "KeepNodes", "%.900s", model.Stable(err.Error()))
 		}
 	}
+}
+
+func isDeleted(s *scope.Scope) bool {
+	return !s.Cluster.DeletionTimestamp.IsZero() || !s.ControlPlane.DeletionTimestamp.IsZero()
 }
 
 // reportedFailures is the number of failed passes in a row that causes an event. A server that restarts causes fewer.

@@ -113,6 +113,9 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observati
 	case model.CreateMachine:
 		return a.createMachine(ctx, s, observed, act)
 	case model.DeleteMachine:
+		if err := a.keepWorkersBefore(ctx, s, act); err != nil {
+			return err
+		}
 		return a.deleteMachine(ctx, s, act)
 	case model.RestoreHooks:
 		return a.restoreHooks(ctx, s, act)

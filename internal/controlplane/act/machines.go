@@ -37,6 +37,20 @@ func (a *Actor) deleteMachine(ctx context.Context, s *scope.Scope, act model.Del
 	return refuseIfChanged(err, "Machine "+m.Name, "delete")
 }
 
+// keepWorkersBefore keeps the hosts of the workers if a deletion leaves no server.
+func (a *Actor) keepWorkersBefore(ctx context.Context, s *scope.Scope, act model.DeleteMachine) error {
+	deleted := []string{act.Machine}
+	if act.All {
+		deleted = s.Names()
+	}
+	for name, m := range s.Machines {
+		if m.DeletionTimestamp.IsZero() && !slices.Contains(deleted, name) {
+			return nil
+		}
+	}
+	return refuseIfOutdated(a.Nodes.KeepHostsWithout(ctx, s, deleted...))
+}
+
 // deleteAllMachines is one action, because the facts are the same for all Machines. Each write still fails if its
 // Machine has changed.
 func (a *Actor) deleteAllMachines(ctx context.Context, s *scope.Scope) error {

@@ -42,6 +42,11 @@ func IsUnreachable(m *clusterv1.Machine) bool {
 	return Stays(m) && m.Status.NodeRef.IsDefined() && isSilent
 }
 
+// NeedsDrain reports whether the deletion of a Machine includes a drain.
+func NeedsDrain(m *clusterv1.Machine) bool {
+	return m.Status.NodeRef.IsDefined() && !metav1.HasAnnotation(m.ObjectMeta, clusterv1.ExcludeNodeDrainingAnnotation)
+}
+
 // IsUpdating reports whether Cluster API has begun to change a Machine in place.
 func IsUpdating(m *clusterv1.Machine) bool {
 	return metav1.HasAnnotation(m.ObjectMeta, clusterv1.UpdateInProgressAnnotation) || conditions.IsTrue(m, clusterv1.MachineUpdatingCondition)

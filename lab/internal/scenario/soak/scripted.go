@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
+	"github.com/drover-project/drover/lab/internal/scenario/harness/restores"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -13,6 +14,9 @@ func Scripted(s harness.Spec, podSeconds int, list string, checks ...Check) func
 	steps := harness.Must(parseSteps(list))
 	return func(ctx context.Context, r *harness.Run) {
 		s.Version = harness.VersionOld
+		if contains(steps, "snapshot") {
+			s.Backups = restores.KeepBackups(ctx, r)
+		}
 		c := r.Incident(ctx, s, podSeconds)
 		o := &operator{Cluster: c, stall: harness.Patience}
 		o.play(ctx, steps)

@@ -69,6 +69,16 @@ var VoterWithoutNode = harness.Scenario{
 	Play: soak.Scripted(harness.Spec{Name: "voter", Servers: 1, MaxSurge: 1}, 0, "bad=apiserver expect=voter hold delete=newest revert", replaced(1)),
 }
 
+// RestoreWhileWorkerDrains is the scenario restore-while-worker-drains.
+var RestoreWhileWorkerDrains = harness.Scenario{
+	Name: "restore-while-worker-drains",
+	Purpose: "A budget holds the drain of a deleted worker, and a restore deletes the only server. The worker keeps its host " +
+		"until it is drained.",
+	Setup: harness.Setup{S3: true},
+	Play: soak.Scripted(harness.Spec{Name: "draining", Servers: 1, Workers: 1, PodsOnWorkers: true, MaxSurge: 1}, 0,
+		"protect snapshot delete-worker=oldest sleep=15s restore sleep=30s unprotect"),
+}
+
 // BadChangeReverted is the scenario bad-change-reverted.
 var BadChangeReverted = harness.Scenario{
 	Name:    "bad-change-reverted",
