@@ -226,6 +226,12 @@ const (
 	// Set by Drover on: Machine.
 	PreTerminateHookDrainNeedsServerAnnotation = "pre-terminate.delete.hook.machine.cluster.x-k8s.io/rke2-drain-needs-server"
 
+	// PreDrainHookDrainNeedsServerAnnotation comes and goes with [PreTerminateHookDrainNeedsServerAnnotation]. It holds the
+	// drain of a worker until a restore has ended, and no budget counts a pod of the previous servers.
+	//
+	// Set by Drover on: Machine.
+	PreDrainHookDrainNeedsServerAnnotation = "pre-drain.delete.hook.machine.cluster.x-k8s.io/rke2-drain-needs-server"
+
 	// PreDrainHookLoadBalancerExclusionAnnotation blocks the drain until the server may leave and is removed from the
 	// load balancers. Drover restores a lost hook.
 	//
