@@ -211,6 +211,16 @@ func TestPodEventsCarryTheRevisionOfTheChange(t *testing.T) {
 	}
 }
 
+func TestAPodThatARestoreMakesPendingLeavesItsNode(t *testing.T) {
+	pending := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "slow"}}
+	running := pending.DeepCopy()
+	running.Spec.NodeName, running.Status.Phase = "n", corev1.PodRunning
+	want := []timeline.Event{{Kind: timeline.PodGone, Node: "n", Object: "default/slow"}}
+	if diff := cmp.Diff(want, podEvents(running, pending, false)); diff != "" {
+		t.Error(diff)
+	}
+}
+
 func TestSumPSSFollowsTheTree(t *testing.T) {
 	proc := t.TempDir()
 	process := func(pid, parent, kb string) {

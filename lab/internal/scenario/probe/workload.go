@@ -85,14 +85,17 @@ func leaseEvents(before, now *coordinationv1.Lease, gone bool) []timeline.Event 
 }
 
 func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
-	if now.Spec.NodeName == "" {
-		return nil
-	}
-	// After a restore, a pod that was pending in the snapshot can run on another Node.
+	var out []timeline.Event
+	// After a restore, a pod that was pending in the snapshot leaves its Node, and can run on another one.
 	if before == nil || before.Spec.NodeName != now.Spec.NodeName {
+		if before != nil && before.Spec.NodeName != "" {
+			out = append(out, timeline.Event{Kind: timeline.PodGone, Node: before.Spec.NodeName, Object: now.Namespace + "/" + now.Name})
+		}
 		before = &corev1.Pod{}
 	}
-	var out []timeline.Event
+	if now.Spec.NodeName == "" {
+		return out
+	}
 	add := func(kind timeline.Kind) {
 		out = append(out, timeline.Event{Kind: kind, Node: now.Spec.NodeName, Object: now.Namespace + "/" + now.Name})
 	}
