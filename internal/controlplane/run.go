@@ -81,9 +81,7 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	refusals, began, live := 0, time.Now(), false
 	for {
 		r.rememberMachines(s)
-		if !s.IsFromBackup() { // the records of a backup may be about steps that have ended
-			out.followErr = r.Actor.Continue(ctx, s)
-		}
+		out.followErr = r.Actor.Continue(ctx, s)
 		observed, err := r.Observer.Observe(ctx, s)
 		if err != nil {
 			out.err = fmt.Errorf("observe: %w", err)

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -11,13 +13,13 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
-// keptHosts returns the Machines that have the hook after a call of KeepHosts.
+// keptHosts returns the Machines that have the hooks after a call of KeepHosts.
 func (s *site) keptHosts(in *scope.Scope) (names []string) {
 	s.g.Expect(s.keeper.KeepHosts(s.t.Context(), in)).To(Succeed())
 	machines, err := in.AllMachines(s.t.Context(), s.Management)
 	s.g.Expect(err).NotTo(HaveOccurred())
 	for _, m := range machines {
-		if metav1.HasAnnotation(m.ObjectMeta, hostHook) {
+		if hasHooks(&m) {
 			names = append(names, m.Name)
 		}
 	}
@@ -31,6 +33,25 @@ func (s *site) deleted(m *clusterv1.Machine) {
 	s.g.Expect(s.Management.Delete(s.t.Context(), m)).To(Succeed())
 	s.current(m).Status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreTerminateHookStartTime: metav1.Now()}
 	s.g.Expect(s.Management.Status().Update(s.t.Context(), m)).To(Succeed())
+}
+
+func (s *site) podOn(node string) *corev1.Pod {
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "on-" + node, Labels: map[string]string{"app": "cart"}},
+		Spec:       corev1.PodSpec{NodeName: node},
+		Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}},
+	}
+	s.Create(s.Workload, pod)
+	return pod
+}
+
+// budgetOf adds a pod with a budget that allows its eviction.
+func (s *site) budgetOf(node string) {
+	s.Create(s.Workload, &policyv1.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "cart"},
+		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: s.podOn(node).Labels}},
+		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 1},
+	})
 }
 
 func TestHostsStayUntilAServerAllowsTheirDrain(t *testing.T) {
@@ -49,6 +70,15 @@ func TestHostsStayUntilAServerAllowsTheirDrain(t *testing.T) {
 	s.g.Expect(s.keptHosts(stale)).To(ConsistOf("leaving", "staying"))
 
 	s.AddServer(1)
+	s.g.Expect(s.keptHosts(s.Scope())).To(ConsistOf("leaving"), "only the workload cluster knows the budgets")
+
+	s.node("a", "leaving")
+	s.budgetOf("a")
+	lost := s.podOn("previous-server")
+	s.passes(1)
+	s.g.Expect(s.keptHosts(s.Scope())).To(ConsistOf("leaving"), "the drain would evict the last pod that runs")
+	s.g.Expect(s.Workload.Delete(t.Context(), lost)).To(Succeed())
+	s.passes(1)
 	s.g.Expect(s.keptHosts(s.Scope())).To(BeEmpty())
 	s.g.Expect(desired.PreTerminateSince(s.current(leaving))).To(BeZero(), "Cluster API would skip the drain")
 }
@@ -56,9 +86,11 @@ func TestHostsStayUntilAServerAllowsTheirDrain(t *testing.T) {
 func TestHostsGoWithoutAServerOnRequest(t *testing.T) {
 	s := newSite(t)
 	excluded := s.worker("excluded", "a")
-	s.worker("other", "b")
+	other := s.worker("other", "b")
 	s.deleted(s.Scope().Machines["m0"])
 	s.g.Expect(s.keptHosts(s.Scope())).To(ConsistOf("excluded", "other"))
+	s.deleted(excluded)
+	s.deleted(other)
 
 	s.current(excluded).Annotations[clusterv1.ExcludeNodeDrainingAnnotation] = ""
 	s.g.Expect(s.Management.Update(t.Context(), excluded)).To(Succeed())

@@ -75,6 +75,10 @@ func dataMayChange(s *scope.Scope) bool {
 			return true
 		}
 	}
+	return restores(s)
+}
+
+func restores(s *scope.Scope) bool {
 	return s.Operation.Is(record.Restores) && s.Operation.Phase() == record.Started
 }
 

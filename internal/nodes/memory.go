@@ -52,7 +52,7 @@ type memory struct {
 // seenMachine is what may give the Keeper work when it changes.
 type seenMachine struct {
 	node, providerID, readiness string
-	isFrozen, isKept            bool
+	isFrozen, isKept, hasHooks  bool
 }
 
 type memories struct {
@@ -145,7 +145,7 @@ func (m *memory) isDue(machines []clusterv1.Machine, now time.Time) bool {
 func see(m *clusterv1.Machine) seenMachine {
 	return seenMachine{
 		node: m.Status.NodeRef.Name, providerID: m.Spec.ProviderID, readiness: conditions.GetReason(m, clusterv1.MachineNodeReadyCondition),
-		isFrozen: factsOfMachine(m).Frozen, isKept: workers.IsKeptForNode(m),
+		isFrozen: factsOfMachine(m).Frozen, isKept: workers.IsKeptForNode(m), hasHooks: hasHooks(m),
 	}
 }
 

@@ -55,7 +55,7 @@ func (v *visit) run(ctx context.Context) error {
 		}
 		subjects = v.subjects(listed)
 	}
-	errs := []error{v.deleteStalePasswords(ctx, listed)}
+	errs := []error{v.deleteStalePasswords(ctx, listed), v.resumeDrains(ctx)}
 	for _, one := range subjects {
 		if ctx.Err() == nil {
 			errs = append(errs, v.keep(ctx, one))

@@ -24,7 +24,11 @@ import (
 // Continue drains and restarts a worker that has begun, as the rules of package plan/worker decide. It begins no worker,
 // and restarts no server.
 func (a *Actor) Continue(ctx context.Context, s *scope.Scope) error {
-	errs := []error{a.Nodes.KeepHosts(ctx, s), a.rotations().Continue(ctx, s), a.restores().KeepIdentity(ctx, s), a.Changer.DriveWorkers(ctx, s)}
+	hostsErr := a.Nodes.KeepHosts(ctx, s)
+	if s.IsFromBackup() { // the records of a backup may be about steps that have ended
+		return hostsErr
+	}
+	errs := []error{hostsErr, a.rotations().Continue(ctx, s), a.restores().KeepIdentity(ctx, s), a.Changer.DriveWorkers(ctx, s)}
 	a.fillMissingVersions(ctx, s)
 	for _, name := range s.Names() {
 		before, _ := restart.RecordOf(s.Machines[name])

@@ -45,3 +45,16 @@ func TestWorkersAreKeptBeforeTheLastServerIsDeleted(t *testing.T) {
 		f.Expect(f.writes).To(Equal(c.want))
 	}
 }
+
+func TestABackupDoesNotKeepTheHooksOfWorkers(t *testing.T) {
+	f := setUp(t, 1, 0)
+	worker := builder.Worker(f.Cluster, "worker")
+	worker.Annotations = map[string]string{controlplanev1.PreTerminateHookDrainNeedsServerAnnotation: ""}
+	f.Create(f.Management, worker)
+	s := f.Scope()
+	s.ControlPlane.Annotations = map[string]string{controlplanev1.FromBackupAnnotation: ""}
+	f.Expect(s.IsFromBackup()).To(BeTrue())
+	f.record(nil)
+	f.Expect(f.actor.Continue(t.Context(), s)).To(Succeed())
+	f.Expect(f.writes).To(Equal([]string{"patch worker"}))
+}
