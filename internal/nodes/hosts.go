@@ -87,7 +87,7 @@ func (v *visit) resumeDrain(ctx context.Context, m *clusterv1.Machine, orphans *
 		return err
 	}
 	for i := range pods {
-		if refusal, err := orphans.Refusal(ctx, &pods[i]); refusal != "" || err != nil {
+		if areCounted, err := orphans.AreCounted(ctx, &pods[i]); areCounted || err != nil {
 			return err
 		}
 	}

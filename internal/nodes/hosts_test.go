@@ -45,12 +45,11 @@ func (s *site) podOn(node string) *corev1.Pod {
 	return pod
 }
 
-// budgetOf adds a pod with a budget that allows its eviction.
+// budgetOf adds a pod with a budget that allows no eviction yet.
 func (s *site) budgetOf(node string) {
 	s.Create(s.Workload, &policyv1.PodDisruptionBudget{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "cart"},
 		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: s.podOn(node).Labels}},
-		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 1},
 	})
 }
 

@@ -42,7 +42,21 @@ func (o *Orphans) Refusal(ctx context.Context, pod *corev1.Pod) (string, error) 
 	if len(covering) != 1 || covering[0].Status.DisruptionsAllowed == 0 {
 		return "", nil
 	}
-	budget := covering[0]
+	return o.refusalOf(ctx, covering[0])
+}
+
+// AreCounted reports whether a budget of a pod counts an orphan. It is for evictions that others make later, when a
+// budget that allows none now may allow one.
+func (o *Orphans) AreCounted(ctx context.Context, pod *corev1.Pod) (bool, error) {
+	covering, err := o.budgets.covering(ctx, o.cluster, pod)
+	if err != nil || len(covering) != 1 {
+		return false, err
+	}
+	refusal, err := o.refusalOf(ctx, covering[0])
+	return refusal != "", err
+}
+
+func (o *Orphans) refusalOf(ctx context.Context, budget *policyv1.PodDisruptionBudget) (string, error) {
 	if _, checked := o.refusals[budget]; !checked {
 		refusal, err := o.check(ctx, budget)
 		if err != nil {
