@@ -186,10 +186,14 @@ func (r Reader) outcome(ctx context.Context, chart *unstructured.Unstructured, j
 	}
 	if job.Status.Succeeded > 0 {
 		// The script of the Job also ends without an error after Helm has failed (entry of k3s-io/klipper-helm).
-		if status != "" && status != deployed {
+		switch status {
+		case deployed:
+			return "", "", nil
+		case "":
+			return name + " has ended, but Helm has no deployed release of the chart", "", nil
+		default:
 			return fmt.Sprintf("%s has ended, but Helm's newest release of the chart has the status %q", name, status), "", nil
 		}
-		return "", "", nil
 	}
 	pods, err := r.podsOf(ctx, job.Namespace, job.Spec.Selector)
 	switch {

@@ -148,7 +148,7 @@ func TestPendingChart(t *testing.T) {
 		"Helm fails on a new server":     {changes{helmFails, bootstraps, anotherIsOld}, failing},
 		"Helm may ask an old server":     {changes{helmFails, anotherIsOld}, ""},
 		"the Job hides the failure":      {changes{halfInstalled}, `Job kube-system/helm-install-rke2-cilium has ended, but Helm's newest release of the chart has the status "failed"`},
-		"Helm keeps no record here":      {changes{uninstalled}, ""},
+		"the Job hides the removal":      {changes{uninstalled}, "Job kube-system/helm-install-rke2-cilium has ended, but Helm has no deployed release of the chart"},
 		"Helm has failed halfway":        {changes{helmFails, anotherIsOld, halfInstalled}, broken},
 		"Helm has removed the chart":     {changes{helmFails, bootstraps, ownIsOld, uninstalled}, broken},
 		"the chart has another namespace": {changes{helmFails, anotherIsOld, func(s *site) {
