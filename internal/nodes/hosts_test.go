@@ -11,6 +11,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/workers"
 )
 
 // keptHosts returns the Machines that have the hooks after a call of KeepHosts.
@@ -19,7 +20,7 @@ func (s *site) keptHosts(in *scope.Scope) (names []string) {
 	machines, err := in.AllMachines(s.t.Context(), s.Management)
 	s.g.Expect(err).NotTo(HaveOccurred())
 	for _, m := range machines {
-		if hasHooks(&m) {
+		if workers.HasHostHooks(&m) {
 			names = append(names, m.Name)
 		}
 	}

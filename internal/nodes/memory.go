@@ -145,7 +145,7 @@ func (m *memory) isDue(machines []clusterv1.Machine, now time.Time) bool {
 func see(m *clusterv1.Machine) seenMachine {
 	return seenMachine{
 		node: m.Status.NodeRef.Name, providerID: m.Spec.ProviderID, readiness: conditions.GetReason(m, clusterv1.MachineNodeReadyCondition),
-		isFrozen: factsOfMachine(m).Frozen, isKept: workers.IsKeptForNode(m), hasHooks: hasHooks(m),
+		isFrozen: factsOfMachine(m).Frozen, isKept: workers.IsKeptForNode(m), hasHooks: workers.HasHostHooks(m),
 	}
 }
 

@@ -43,11 +43,6 @@ func (a *Actor) keepWorkersBefore(ctx context.Context, s *scope.Scope, act model
 	if act.All {
 		deleted = s.Names()
 	}
-	for name, m := range s.Machines {
-		if m.DeletionTimestamp.IsZero() && !slices.Contains(deleted, name) {
-			return nil
-		}
-	}
 	return refuseIfOutdated(a.Nodes.KeepHostsWithout(ctx, s, deleted...))
 }
 

@@ -1,6 +1,6 @@
 // Package node decides what happens to the Node of a worker, so that each worker has a Node of its own and no Node
-// outlives its Machine (ADR 37). The package is pure. The planner decides about the Nodes of servers, because RKE2 removes
-// an etcd member with its Node.
+// outlives its Machine (ADR 37), and when its host has to stay for a drain. The package is pure. The planner decides
+// about the Nodes of servers, because RKE2 removes an etcd member with its Node.
 package node
 
 import "slices"
@@ -75,18 +75,18 @@ const (
 )
 
 // Rule is one reason for a step.
-type Rule struct {
+type Rule[F any] struct {
 	Name string
 	// Why is what would go wrong without the rule.
 	Why  string
 	Step Step
-	when func(*Facts) bool
+	when func(*F) bool
 }
 
 // Rules are in the order of their priority.
-type Rules []Rule
+type Rules[F any] []Rule[F]
 
-var rules = Rules{
+var rules = Rules[Facts]{
 	{
 		Name: "respect_frozen_machine", Step: Nothing,
 		Why:  "A paused Machine may be moving to another management cluster, and a deleted Machine belongs to the Machine controller.",
@@ -180,13 +180,13 @@ func (f *Facts) mayRunPods() bool {
 func (f *Facts) lacksNode() bool { return f.Kept && f.Joined && f.Owner == NoNode }
 
 // All returns the rules of Next.
-func All() Rules { return slices.Clone(rules) }
+func All() Rules[Facts] { return slices.Clone(rules) }
 
 // Next returns the next step.
 func Next(f Facts) Step { return rules.Next(f) }
 
 // Next returns the step of the first rule that applies.
-func (rs Rules) Next(f Facts) Step {
+func (rs Rules[F]) Next(f F) Step {
 	for _, r := range rs {
 		if r.when(&f) {
 			return r.Step

@@ -45,15 +45,21 @@ func (o *Orphans) Refusal(ctx context.Context, pod *corev1.Pod) (string, error) 
 	return o.refusalOf(ctx, covering[0])
 }
 
-// AreCounted reports whether a budget of a pod counts an orphan. It is for evictions that others make later, when a
+// AreCounted reports whether a budget of the pods counts an orphan. It is for evictions that others make later, when a
 // budget that allows none now may allow one.
-func (o *Orphans) AreCounted(ctx context.Context, pod *corev1.Pod) (bool, error) {
-	covering, err := o.budgets.covering(ctx, o.cluster, pod)
-	if err != nil || len(covering) != 1 {
-		return false, err
+func (o *Orphans) AreCounted(ctx context.Context, pods []corev1.Pod) (bool, error) {
+	for i := range pods {
+		covering, err := o.budgets.covering(ctx, o.cluster, &pods[i])
+		if err != nil {
+			return false, err
+		}
+		for _, budget := range covering {
+			if refusal, err := o.refusalOf(ctx, budget); refusal != "" || err != nil {
+				return refusal != "", err
+			}
+		}
 	}
-	refusal, err := o.refusalOf(ctx, covering[0])
-	return refusal != "", err
+	return false, nil
 }
 
 func (o *Orphans) refusalOf(ctx context.Context, budget *policyv1.PodDisruptionBudget) (string, error) {

@@ -45,3 +45,17 @@ func TestFailedReadAllowsNoEviction(t *testing.T) {
 		}
 	}
 }
+
+func TestOrphanCountsAlsoWhileTheAPIServerRefuses(t *testing.T) {
+	for name, c := range map[string]struct {
+		objects []client.Object
+		want    bool
+	}{
+		"no eviction is allowed": {[]client.Object{budget("cart", 0), pod("b", on("gone"))}, true},
+		"two budgets":            {[]client.Object{budget("cart", 1), budget("second", 1), pod("b", on("gone"))}, true},
+		"the Node exists":        {[]client.Object{budget("cart", 0), pod("b")}, false},
+	} {
+		orphans := pdb.NewOrphans(cluster(t, nil, append(c.objects, pod("a"))...))
+		NewWithT(t).Expect(orphans.AreCounted(t.Context(), []corev1.Pod{*pod("other", otherApp), *pod("a")})).To(Equal(c.want), name)
+	}
+}

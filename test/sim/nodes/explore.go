@@ -8,8 +8,37 @@ import (
 	"github.com/drover-project/drover/test/support/reach"
 )
 
-type vertex struct {
-	world
+// move is something that can happen. An edit need not happen.
+type move[W any] struct {
+	text   string
+	isEdit bool
+	when   bool
+	do     func(*W)
+}
+
+// model is a kind of world with Drover in it.
+type model[W comparable] struct {
+	starts []W
+	// next is what Drover would do now, and carryOut returns the invariant that the step violates.
+	next     func(*W) node.Step
+	carryOut func(*W, node.Step) Invariant
+	// moves lists all but the steps of Drover.
+	moves func(w *W, next node.Step) []move[W]
+	// harm returns the invariant that others would violate now, and how.
+	harm func(*W) (Invariant, string)
+	// settles is violated if no state that isSettled can be reached.
+	isSettled func(*W) bool
+	settles   Invariant
+}
+
+type state[W any] struct {
+	world W
+	// edits is the number of faults and user actions that may still happen.
+	edits uint8
+}
+
+type vertex[W any] struct {
+	state[W]
 	parent int32
 	// event leads here from the parent.
 	event string
@@ -17,58 +46,47 @@ type vertex struct {
 	sources []int32
 }
 
-type explorer struct {
-	rules node.Rules
-	graph []vertex
-	index map[world]int32
+type explorer[W comparable] struct {
+	model[W]
+	graph []vertex[W]
+	index map[state[W]]int32
 	found map[Invariant]string
 }
 
-// starts are a worker with its Node, a free host, and the Nodes of previous workers.
-var starts = []world{
-	{worker: worker{state: joined}, node: nodeObject{owner: node.Own}},
-	{},
-	{node: nodeObject{owner: node.Removed, hasPods: true}},
-	{node: nodeObject{owner: node.Removed, cordoned: true}},
-	{node: nodeObject{owner: node.Leaving, cordoned: true}},
-}
-
-// Explore visits every state that a number of edits can reach. The result has a path for each violated invariant.
-func Explore(rules node.Rules, edits uint8) (states int, violations map[Invariant]string) {
-	x := &explorer{rules: rules, index: map[world]int32{}, found: map[Invariant]string{}}
-	for _, w := range starts {
-		w.edits = edits
-		x.add(-1, w, "the start")
+func (m model[W]) explore(edits uint8) (states int, violations map[Invariant]string) {
+	x := &explorer[W]{model: m, index: map[state[W]]int32{}, found: map[Invariant]string{}}
+	for _, w := range m.starts {
+		x.add(-1, state[W]{w, edits}, "the start")
 	}
 	for at := int32(0); int(at) < len(x.graph); at++ {
 		x.expand(at)
 	}
-	isGoal := func(i int32) bool { return x.graph[i].isSettled() }
+	isGoal := func(i int32) bool { return m.isSettled(&x.graph[i].world) }
 	if at := reach.FirstDeadEnd(len(x.graph), isGoal, func(i int32) []int32 { return x.graph[i].sources }); at >= 0 {
-		x.report(WorkerGetsItsNode, at, "nothing settles the worker")
+		x.report(m.settles, at, "nothing settles the worker")
 	}
 	return len(x.graph), x.found
 }
 
-func (x *explorer) expand(at int32) {
-	from := x.graph[at].world
-	if from.isRemediated() {
-		x.report(WorkerStays, at, "the MachineHealthCheck runs")
+func (x *explorer[W]) expand(at int32) {
+	from := x.graph[at].state
+	if violated, event := x.harm(&from.world); violated != withoutAnyProblems {
+		x.report(violated, at, event)
 		return
 	}
-	step := x.rules.Next(from.facts())
+	step := x.next(&from.world)
 	after, event := from, "Drover takes the step "+string(step)
-	if violated := after.carryOut(step); violated != withoutAnyProblems {
+	if violated := x.carryOut(&after.world, step); violated != withoutAnyProblems {
 		x.report(violated, at, event)
 	} else {
 		x.link(at, after, event)
 	}
-	for _, m := range from.moves(step) {
+	for _, m := range x.moves(&from.world, step) {
 		if !m.when || (m.isEdit && from.edits == 0) {
 			continue
 		}
 		after := from
-		m.do(&after)
+		m.do(&after.world)
 		if m.isEdit {
 			after.edits--
 			x.add(at, after, m.text)
@@ -78,20 +96,20 @@ func (x *explorer) expand(at int32) {
 	}
 }
 
-func (x *explorer) link(from int32, w world, event string) {
-	to := x.add(from, w, event)
+func (x *explorer[W]) link(from int32, s state[W], event string) {
+	to := x.add(from, s, event)
 	x.graph[to].sources = append(x.graph[to].sources, from)
 }
 
-func (x *explorer) add(parent int32, w world, event string) int32 {
-	if _, isKnown := x.index[w]; !isKnown {
-		x.index[w] = int32(len(x.graph))
-		x.graph = append(x.graph, vertex{world: w, parent: parent, event: event})
+func (x *explorer[W]) add(parent int32, s state[W], event string) int32 {
+	if _, isKnown := x.index[s]; !isKnown {
+		x.index[s] = int32(len(x.graph))
+		x.graph = append(x.graph, vertex[W]{state: s, parent: parent, event: event})
 	}
-	return x.index[w]
+	return x.index[s]
 }
 
-func (x *explorer) report(violated Invariant, at int32, last string) {
+func (x *explorer[W]) report(violated Invariant, at int32, last string) {
 	if _, isKnown := x.found[violated]; isKnown {
 		return
 	}

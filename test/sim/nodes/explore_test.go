@@ -32,8 +32,32 @@ func TestEachRuleIsNeeded(t *testing.T) {
 		"wait_for_worker":               WorkerStays,
 		"release_worker":                WorkerGetsItsNode,
 	}
-	for i, rule := range node.All() {
-		_, found := Explore(slices.Delete(node.All(), i, i+1), 2)
+	checkEachRule(t, node.All(), Explore, without)
+}
+
+func TestInvariantsOfHostsHold(t *testing.T) {
+	_, violations := ExploreHosts(node.AllForHost(), 6)
+	for invariant, path := range violations {
+		t.Errorf("violated: %s\n%s", invariant, path)
+	}
+}
+
+func TestEachRuleOfHostsIsNeeded(t *testing.T) {
+	checkEachRule(t, node.AllForHost(), ExploreHosts, map[string]Invariant{
+		"respect_paused_worker":    UserIsRespected,
+		"keep_host_without_server": HostIsDrained,
+		"wait_for_server":          HostIsDrained,
+		"wait_for_true_budgets":    BudgetHolds,
+		"release_host":             HostGoes,
+	})
+}
+
+func checkEachRule[F any](
+	t *testing.T, rules node.Rules[F], explore func(node.Rules[F], uint8) (int, map[Invariant]string), without map[string]Invariant,
+) {
+	t.Helper()
+	for i, rule := range rules {
+		_, found := explore(slices.Delete(slices.Clone(rules), i, i+1), 2)
 		if _, isViolated := found[without[rule.Name]]; !isViolated || rule.Why == "" {
 			t.Errorf("the rule %s needs a reason, and a row whose invariant is violated without the rule: %v", rule.Name, found)
 		}

@@ -1,5 +1,5 @@
 // Package nodes explores the rules of package plan/node: one name of a host, with the worker that has the name now, the
-// Node, a MachineHealthCheck, and restores. It checks I45.
+// Node, a MachineHealthCheck, and restores. It checks I45. A second model has the deletion of a worker's host.
 package nodes
 
 import "github.com/drover-project/drover/internal/plan/node"
@@ -50,8 +50,28 @@ type world struct {
 	restore restorePhase
 	// serverJoins is true until Cluster API has found the Node of a new server.
 	serverJoins bool
-	// edits is the number of faults and user actions that may still happen.
-	edits uint8
+}
+
+// starts are a worker with its Node, a free host, and the Nodes of previous workers.
+var starts = []world{
+	{worker: worker{state: joined}, node: nodeObject{owner: node.Own}},
+	{},
+	{node: nodeObject{owner: node.Removed, hasPods: true}},
+	{node: nodeObject{owner: node.Removed, cordoned: true}},
+	{node: nodeObject{owner: node.Leaving, cordoned: true}},
+}
+
+// Explore visits every state that a number of edits can reach. The result has a path for each violated invariant.
+func Explore(rules node.Rules[node.Facts], edits uint8) (states int, violations map[Invariant]string) {
+	return model[world]{
+		starts:    starts,
+		next:      func(w *world) node.Step { return rules.Next(w.facts()) },
+		carryOut:  (*world).carryOut,
+		moves:     (*world).moves,
+		harm:      (*world).harm,
+		isSettled: (*world).isSettled,
+		settles:   WorkerGetsItsNode,
+	}.explore(edits)
 }
 
 // facts returns what Drover sees.
