@@ -3,6 +3,7 @@ package scripted
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/lab/internal/scenario/soak"
@@ -73,10 +74,10 @@ var VoterWithoutNode = harness.Scenario{
 var RestoreWhileWorkerDrains = harness.Scenario{
 	Name: "restore-while-worker-drains",
 	Purpose: "A budget holds the drain of a deleted worker, and a restore deletes the only server. The worker keeps its host " +
-		"until it is drained.",
+		"until it is drained, and its pod until the budget no longer counts the pod of that server.",
 	Setup: harness.Setup{S3: true},
 	Play: soak.Scripted(harness.Spec{Name: "draining", Servers: 1, Workers: 1, PodsOnWorkers: true, MaxSurge: 1}, 0,
-		"protect snapshot delete-worker=oldest sleep=15s restore sleep=30s unprotect"),
+		"protect snapshot delete-worker=oldest sleep=15s restore sleep=10s unprotect", evictedAfterLostPods),
 }
 
 // BadChangeReverted is the scenario bad-change-reverted.
@@ -126,4 +127,20 @@ func createdBeforeDeleted(_ context.Context, c *harness.Cluster) {
 	deletion := slices.IndexFunc(events, func(e timeline.Event) bool { return e.Kind == timeline.MachineDeleting })
 	made := timeline.ServersCreated(events[:max(deletion, 0)])
 	c.Run.Check("control plane", "the replacement is created before the deletion", made > c.Spec.Servers, "%d servers before the deletion", made)
+}
+
+// evictedAfterLostPods compares events of one watch, so their order is exact.
+func evictedAfterLostPods(_ context.Context, c *harness.Cluster) {
+	events := c.Run.Log.Events()
+	nodes := timeline.NodesOf(events)
+	firstOn := func(role timeline.Role, kinds ...timeline.Kind) int {
+		created := slices.IndexFunc(events, func(e timeline.Event) bool { return e.Kind == timeline.MachineCreated && e.Role == role })
+		return slices.IndexFunc(events, func(e timeline.Event) bool {
+			isCovered := strings.HasPrefix(e.Object, harness.Namespace+"/slow")
+			return isCovered && slices.Contains(kinds, e.Kind) && e.Node == nodes[events[created].Machine]
+		})
+	}
+	lost, evicted := firstOn(timeline.Server, timeline.PodTerminating, timeline.PodGone), firstOn(timeline.Worker, timeline.PodTerminating)
+	c.Run.Check("workers", "the drain waits for the lost pods", 0 <= lost && lost < evicted,
+		"the pod of the previous server ends with event %d, that of the worker with event %d", lost, evicted)
 }
