@@ -79,6 +79,18 @@ func TestEachNewServerNamesItsProblem(t *testing.T) {
 	}
 }
 
+func TestServerWithoutHostNamesTheWorkerThatKeepsOne(t *testing.T) {
+	worker := strings.Repeat("w", 63)
+	for kind, s := range newServers() {
+		m := &s.Machines[len(s.Machines)-1]
+		m.InfrastructureReady, m.Host = false, &model.HostReport{Object: "RemoteMachine x", Text: "the pool is empty"}
+		s.Workers.KeptHost = worker
+		NewWithT(t).Expect(textOf(t, decideChecked(t, s).Waits[0])).To(And(
+			ContainSubstring("the pool is empty; the deleted worker "+worker+" keeps its host"),
+			ContainSubstring("kubectl annotate machine "+worker+" machine.cluster.x-k8s.io/exclude-node-draining=true")), kind)
+	}
+}
+
 func TestWaitForAFirstServerNamesTheLogs(t *testing.T) {
 	dir := "/" + strings.Repeat("d", 63)
 	for name, change := range map[string]func(*model.Machine){

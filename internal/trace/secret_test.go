@@ -73,7 +73,7 @@ var texts = []string{
 	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock", "Waves.Fleet",
 	"WorkerGroup.Kind", "WorkerGroup.Machine", "WorkerGroup.Name", "WorkerGroup.Stage", "WorkerGroup.Unavailable",
 	"WorkerQueue.Next", "WorkerWait.Cause", "WorkerWait.Machine", "WorkerWait.Message",
-	"WorkerWithoutNode.Machine", "WorkerWithoutNode.Problem", "WorkerWithoutNode.Remedy", "Workers.Leftover", "Workers.Unread",
+	"WorkerWithoutNode.Machine", "WorkerWithoutNode.Problem", "WorkerWithoutNode.Remedy", "Workers.KeptHost", "Workers.Leftover", "Workers.Unread",
 	"WorkloadRollout.Object", "WorkloadRollout.Revision",
 }
 

@@ -18,6 +18,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/management/workers"
 	"github.com/drover-project/drover/test/support/clustertest"
 )
 
@@ -138,6 +139,18 @@ func TestWorkersCountOnDeletion(t *testing.T) {
 	g.Expect(look(t, w, observer(w, &network{})).Cluster.Workers).To(BeZero())
 	g.Expect(w.Management.Delete(t.Context(), w.ControlPlane.DeepCopy())).To(Succeed())
 	g.Expect(look(t, w, observer(w, &network{})).Cluster.Workers).To(Equal(2))
+}
+
+func TestOnlyADeletedWorkerKeepsItsHost(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	worker := &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "demo", Name: "worker", Labels: map[string]string{clusterv1.ClusterNameLabel: "c"}, Finalizers: []string{clusterv1.MachineFinalizer},
+	}}
+	workers.AddHostHooks(worker)
+	w.Create(w.Management, worker)
+	g.Expect(look(t, w, observer(w, &network{})).Workers.KeptHost).To(BeEmpty())
+	g.Expect(w.Management.Delete(t.Context(), worker)).To(Succeed())
+	g.Expect(look(t, w, observer(w, &network{})).Workers.KeptHost).To(Equal("worker"))
 }
 
 func TestOnlyTheAbsenceOfWorkersIsConfirmedWithoutTheCache(t *testing.T) {

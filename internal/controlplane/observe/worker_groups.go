@@ -82,6 +82,9 @@ func countWorkersOf(groups []*workers.Group, machines []clusterv1.Machine) model
 	isOneDown := false
 	for i := range machines {
 		m := &machines[i]
+		if !m.DeletionTimestamp.IsZero() && workers.HasHostHooks(m) {
+			out.KeptHost = cmp.Or(out.KeptHost, m.Name)
+		}
 		if !workers.Stays(m) {
 			continue
 		}
