@@ -52,6 +52,8 @@ type Restore struct {
 	// Survivors is what the etcd members say when they are asked directly. They are asked
 	// only for NewestMember before the start. Otherwise Survivors is nil.
 	Survivors *Fact[Survivors] `json:"survivors,omitzero"`
+	// GoingWorker has to go before the restored server is created. It is nil for none, and while a server has a Machine.
+	GoingWorker *GoingWorker `json:"goingWorker,omitzero"`
 	// DataVersion is the RKE2 release of the data, and NewVersion that of the new servers.
 	// Both are empty unless they differ.
 	DataVersion string `json:"dataVersion,omitzero"`
@@ -96,4 +98,10 @@ type Survivors struct {
 	WithLeader string `json:"withLeader,omitzero"`
 	// Ahead is the Node of a member with newer data than the verified copy, empty for none.
 	Ahead string `json:"ahead,omitzero"`
+}
+
+// GoingWorker is a deleted worker that gives up its host, and whose Node Cluster API may still delete.
+type GoingWorker struct {
+	Machine string `json:"machine"`
+	Paused  bool   `json:"paused,omitzero"`
 }

@@ -21,7 +21,7 @@ type Workers struct {
 	WithoutNode []WorkerWithoutNode `json:"withoutNode,omitzero"`
 	// Leftover describes the Node of a removed worker that Drover can't delete, and that locks the next Machine out of its host.
 	Leftover string `json:"leftover,omitzero"`
-	// KeptHost is the first deleted worker whose host stays until a server allows its drain.
+	// KeptHost is the first deleted worker whose host stays until the servers are back.
 	KeptHost string `json:"keptHost,omitzero"`
 	// Unread is why the groups could not be read, empty if they were.
 	Unread string `json:"unread,omitzero"`

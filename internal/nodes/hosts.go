@@ -25,9 +25,9 @@ func (k *Keeper) KeepHosts(ctx context.Context, s *scope.Scope) error {
 	if err != nil || s.Paused() {
 		return err
 	}
-	noDrain := isNoDrainPossible(s, cached, nil)
+	all := hostsOf(s, cached, k.Live, k.Client)
 	changesHooks := func(m clusterv1.Machine) bool {
-		step := node.NextForHost(hostFacts(s, &m, noDrain))
+		step := node.NextForHost(all.facts(ctx, &m))
 		return step == node.AddHooks || step == node.RemoveHooks
 	}
 	if !slices.ContainsFunc(cached, changesHooks) {
@@ -64,9 +64,12 @@ func (k *Keeper) keepHosts(ctx context.Context, s *scope.Scope, leaving []string
 	if err != nil {
 		return err
 	}
-	noDrain := isNoDrainPossible(s, machines, leaving)
+	if !restores(s) { // a restore keeps all hosts while a server stays
+		machines = slices.DeleteFunc(machines, func(m clusterv1.Machine) bool { return slices.Contains(leaving, m.Name) })
+	}
+	all := hostsOf(s, machines, k.Live, k.Client)
 	keep := func(m *clusterv1.Machine) (err error) {
-		facts := hostFacts(s, m, noDrain)
+		facts := all.facts(ctx, m)
 		if node.NextForHost(facts) == node.ReadBudgets {
 			if facts.BudgetsAreTrue, err = areBudgetsTrue(m); err != nil {
 				return err
@@ -86,27 +89,6 @@ func (k *Keeper) keepHosts(ctx context.Context, s *scope.Scope, leaving []string
 		errs = append(errs, k.onCurrent(ctx, &machines[i], keep))
 	}
 	return errors.Join(append(errs, ctx.Err())...)
-}
-
-func isNoDrainPossible(s *scope.Scope, machines []clusterv1.Machine, leaving []string) bool {
-	hasServer := slices.ContainsFunc(machines, func(m clusterv1.Machine) bool {
-		return !workers.Is(&m) && m.DeletionTimestamp.IsZero() && !slices.Contains(leaving, m.Name)
-	})
-	return !hasServer || restores(s)
-}
-
-// hostFacts is empty for a server.
-func hostFacts(s *scope.Scope, m *clusterv1.Machine, noDrain bool) node.HostFacts {
-	if !workers.Is(m) {
-		return node.HostFacts{}
-	}
-	return node.HostFacts{
-		NoDrainPossible: noDrain,
-		Paused:          workers.Worker{Machine: m}.Frozen() != "",
-		Deleted:         !m.DeletionTimestamp.IsZero(),
-		NeedsDrain:      workers.NeedsDrain(m) && !isDeleted(s),
-		HasHooks:        workers.HasHostHooks(m),
-	}
 }
 
 // releaseHost first takes back the steps of a deletion. Otherwise Cluster API would not return to the drain, or would

@@ -10,8 +10,10 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/workers"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // keptHosts returns the Machines that have the hooks after a call of KeepHosts.
@@ -60,7 +62,6 @@ func TestHostsStayUntilAServerAllowsTheirDrain(t *testing.T) {
 	s.worker("staying", "b")
 	s.worker("without-node", "")
 	s.worker("paused", "c", clusterv1.PausedAnnotation)
-	s.worker("excluded", "d", clusterv1.ExcludeNodeDrainingAnnotation)
 	s.g.Expect(s.keptHosts(s.Scope())).To(BeEmpty())
 
 	stale := s.Scope()
@@ -99,4 +100,41 @@ func TestHostsGoWithoutAServerOnRequest(t *testing.T) {
 	deleted := s.Scope()
 	deleted.Cluster.DeletionTimestamp = new(metav1.Now())
 	s.g.Expect(s.keptHosts(deleted)).To(BeEmpty())
+}
+
+func TestWorkerWithoutHostGoesBeforeTheRestoredServer(t *testing.T) {
+	s := newSite(t)
+	restoring := func() *scope.Scope {
+		in := s.Scope()
+		in.Operation = &record.Operation{Kind: record.Restores, Record: &record.Record{Phase: record.Started}}
+		return in
+	}
+	firstToGo := func() (*model.GoingWorker, error) {
+		return FirstToGo(t.Context(), restoring(), s.Management, s.Management)
+	}
+	server := s.Scope().Machines["m0"]
+	held, late := s.worker("held", "a"), s.worker("late", "b")
+	held.Spec.InfrastructureRef, late.Spec.InfrastructureRef = server.Spec.InfrastructureRef, server.Spec.InfrastructureRef
+	late.Spec.InfrastructureRef.Name = "gone"
+	for _, m := range []*clusterv1.Machine{held, late} {
+		s.g.Expect(s.Management.Update(t.Context(), m)).To(Succeed())
+		s.deleted(m)
+	}
+	s.g.Expect(s.keeper.KeepHostsWithout(t.Context(), restoring(), "m0")).To(Succeed())
+	s.g.Expect(s.keptHosts(restoring())).To(ConsistOf("held", "late"), "Cluster API would still delete the Node")
+
+	s.deleted(server)
+	s.g.Expect(s.keptHosts(restoring())).To(ConsistOf("held", "late"), "a deleted server can still get a host")
+	s.current(server).Finalizers = nil
+	s.g.Expect(s.Management.Update(t.Context(), server)).To(Succeed())
+	s.g.Expect(s.keptHosts(restoring())).To(ConsistOf("held"))
+	s.g.Expect(firstToGo()).To(Equal(&model.GoingWorker{Machine: "late"}))
+	s.current(late).Finalizers = nil
+	s.g.Expect(s.Management.Update(t.Context(), late)).To(Succeed())
+	s.g.Expect(firstToGo()).To(BeNil())
+
+	s.AddServer(1)
+	s.current(held).Annotations[clusterv1.ExcludeNodeDrainingAnnotation] = ""
+	s.g.Expect(s.Management.Update(t.Context(), held)).To(Succeed())
+	s.g.Expect(s.keptHosts(restoring())).To(ConsistOf("held"), "the restored server would take the host")
 }

@@ -136,10 +136,9 @@ func (v *view) notProvisioned(m *model.Machine) joinProblem {
 		o.what += "; " + nodeProviderID(n)
 		o.unblock = "wait for the infrastructure provider; if the provider refuses the Node's ID, " + v.providerIDAdvice(m)
 	}
-	if worker := v.Workers.KeptHost; worker != "" && m.UnlinkedNode == nil {
-		o.what += "; the deleted worker " + worker + " keeps its host until a server allows its drain"
-		o.unblock = "wait for the infrastructure provider, or correct what it reports. If no host is free, add one, or give up the pods and volumes of the worker: " +
-			"kubectl annotate machine " + worker + " machine.cluster.x-k8s.io/exclude-node-draining=true machine.cluster.x-k8s.io/exclude-wait-for-node-volume-detach=true"
+	if worker := v.Workers.KeptHost; worker != "" && m.Restored && m.UnlinkedNode == nil {
+		o.what += "; the deleted worker " + worker + " keeps its host until the restore has ended (if no host is free: " +
+			model.Manual + "operate/host-not-deleted.md#a-worker-waits-for-a-server)"
 	}
 	return o
 }

@@ -79,16 +79,12 @@ func TestEachNewServerNamesItsProblem(t *testing.T) {
 	}
 }
 
-func TestServerWithoutHostNamesTheWorkerThatKeepsOne(t *testing.T) {
-	worker := strings.Repeat("w", 63)
-	for kind, s := range newServers() {
-		m := &s.Machines[len(s.Machines)-1]
-		m.InfrastructureReady, m.Host = false, &model.HostReport{Object: "RemoteMachine x", Text: "the pool is empty"}
-		s.Workers.KeptHost = worker
-		NewWithT(t).Expect(textOf(t, decideChecked(t, s).Waits[0])).To(And(
-			ContainSubstring("the pool is empty; the deleted worker "+worker+" keeps its host"),
-			ContainSubstring("kubectl annotate machine "+worker+" machine.cluster.x-k8s.io/exclude-node-draining=true")), kind)
-	}
+func TestRestoredServerWithoutHostNamesTheWorkerThatKeepsOne(t *testing.T) {
+	s := newServers()["restored"]
+	s.Machines[0].InfrastructureReady, s.Machines[0].Host = false, &model.HostReport{Object: "RemoteMachine x", Text: "the pool is empty"}
+	s.Workers.KeptHost = "w"
+	NewWithT(t).Expect(decideChecked(t, s).Waits[0].Message).To(And(
+		ContainSubstring("the pool is empty; the deleted worker w keeps its host"), ContainSubstring("host-not-deleted.md#a-worker-waits-for-a-server")))
 }
 
 func TestWaitForAFirstServerNamesTheLogs(t *testing.T) {

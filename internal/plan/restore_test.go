@@ -22,6 +22,10 @@ func restoring(changes ...func(*model.Restore)) change {
 func accepted(r *model.Restore) { r.LossAccepted = true }
 func started(r *model.Restore)  { r.Started = true }
 
+func workerGoes(paused bool) func(*model.Restore) {
+	return func(r *model.Restore) { r.GoingWorker = &model.GoingWorker{Machine: "w", Paused: paused} }
+}
+
 // restored makes a server the one that starts with the data.
 func restored(i int) change { return machine(i, func(m *model.Machine) { m.Restored = true }) }
 
@@ -44,6 +48,8 @@ func TestRestore(t *testing.T) {
 		{name: "and released without a drain", given: healthy(1, restoring(started), deleting(1, model.PhaseWaitingForPreDrain)), action: model.ReleasePreTerminateHook{Machine: "cp-1"}},
 		{name: "a host that remains is waited for", given: healthy(1, restoring(started), deleting(1, model.PhaseDeletingInfra), machine(1, bare)), rule: "remove_former_servers_before_restore", blames: "cp-1"},
 		{name: "then one server starts", given: healthy(0, replicas(3), membersUnknown, restoring(started)), action: model.CreateMachine{Purpose: model.Restored}},
+		{name: "not while a worker gives up its host", given: healthy(0, replicas(3), membersUnknown, restoring(started, workerGoes(false))), rule: "start_restored_server", blames: "w"},
+		{name: "also if that worker is paused", given: healthy(0, replicas(3), membersUnknown, restoring(started, workerGoes(true))), rule: "start_restored_server", blames: "w"},
 		{name: "not beside a server that responds", given: healthy(0, replicas(3), restoring(started)), rule: "start_restored_server"},
 		{name: "which is waited for", given: healthy(0, replicas(3), membersUnknown, restoring(started), joining(1), restored(1)), rule: "start_restored_server", blames: "cp-1"},
 		{name: "and replaced if the host is gone", given: healthy(0, replicas(3), membersUnknown, restoring(started), joining(1), restored(1), machine(1, hostGone)), action: model.DeleteMachine{Machine: "cp-1", Why: "its infrastructure machine no longer exists"}},

@@ -71,5 +71,23 @@ func (v *view) createRestoredServer() (model.Decision, bool) {
 	if w, blocked := v.cannotCreateRestored(); blocked {
 		return wait(w)
 	}
+	if worker := v.Restore.GoingWorker; worker != nil {
+		return wait(goingWorkerWait(worker))
+	}
 	return do(model.CreateMachine{Purpose: model.Restored, FailureDomain: v.nextFailureDomain()})
+}
+
+func goingWorkerWait(worker *model.GoingWorker) model.Wait {
+	w := model.Wait{
+		Cause: model.CauseHostDeletion, Remedies: []model.WaitRemedy{model.RemedyCheckInfrastructure}, Recheck: soon,
+		Message: "the deleted worker " + worker.Machine + " has to go first: the restored server could get its host, and lose the Node with it",
+		Blockers: []model.Blocker{{
+			Kind: "Machine", Name: worker.Machine, Unblock: "wait until the infrastructure provider has deleted the host; the condition Deleting shows the step",
+		}},
+	}
+	if worker.Paused {
+		w.Blockers[0].Unblock = "the Machine is paused: remove the annotation cluster.x-k8s.io/paused"
+		return forOperator(w, model.CauseHold, model.RemedyResume)
+	}
+	return w
 }

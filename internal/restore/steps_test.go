@@ -140,6 +140,7 @@ func TestSteps(t *testing.T) {
 	f.Expect(f.Workload.Get(t.Context(), client.ObjectKey{Name: "n0"}, own)).To(Succeed())
 	own.Spec.Unschedulable, own.Labels[corev1.LabelNodeExcludeBalancers] = true, "true"
 	own.Annotations[controlplanev1.LeavingMachineAnnotation] = "m0"
+	own.Annotations[controlplanev1.FirstMachineAnnotation] = "worker"
 	own.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation] = "2026-01-01T00:00:00Z"
 	f.Expect(f.Workload.Update(t.Context(), own)).To(Succeed())
 	f.does("DeleteFormerNodes", "CompleteRestore")
@@ -147,6 +148,7 @@ func TestSteps(t *testing.T) {
 	f.Expect(own.Spec.Unschedulable).To(BeFalse())
 	f.Expect(own.Labels).NotTo(HaveKey(corev1.LabelNodeExcludeBalancers))
 	f.Expect(own.Annotations).NotTo(HaveKey(controlplanev1.LeavingMachineAnnotation))
+	f.Expect(own.Annotations).To(HaveKey(controlplanev1.FirstMachineAnnotation), "the Node still has the labels and taints of a worker")
 	bindings := &admissionv1.ValidatingAdmissionPolicyBindingList{}
 	f.Expect(f.Workload.List(t.Context(), bindings)).To(Succeed())
 	f.Expect(bindings.Items).To(ConsistOf(HaveField("Name", "other")))

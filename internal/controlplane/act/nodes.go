@@ -46,7 +46,8 @@ func (a *Actor) markLeavingNode(ctx context.Context, s *scope.Scope, observed mo
 }
 
 // resetRestoredNode removes Drover's marks from the Node of the restored server. On a host that is used again, that Node
-// comes from the snapshot, which may have been taken while the previous server left or restarted.
+// comes from the snapshot, which may have been taken while the previous server left or restarted. The mark of a
+// worker stays, because its Node has other labels and taints than a server needs.
 func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, observed model.Observation) error {
 	i := slices.IndexFunc(observed.Machines, func(m model.Machine) bool { return m.Restored && m.Node.Value.Exists })
 	if i < 0 {
@@ -56,7 +57,6 @@ func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, observed 
 		restart.RemoveMarks(node)
 		if nodeowner.Marked(node) != "" {
 			node.Spec.Unschedulable = false
-			delete(node.Annotations, controlplanev1.FirstMachineAnnotation)
 			delete(node.Annotations, controlplanev1.LeavingMachineAnnotation)
 		}
 	})

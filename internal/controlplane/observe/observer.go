@@ -133,7 +133,9 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	findDrift(s, w, &observed)
 	observed.UnmatchedNodes = unmatchedNodes(s, w, &observed)
 	o.findLeaderless(ctx, s, &observed)
-	observed.Restore = o.restores().Observe(ctx, s, w.nodes)
+	if err := o.findRestore(ctx, s, w, &observed); err != nil {
+		return model.Observation{}, err
+	}
 	observed.Rotation = o.rotation(ctx, s)
 	observed.RolloutSnapshot = o.rolloutSnapshot(ctx, s, observed.Machines)
 	observed.PendingChart = pendingChart(ctx, s, w, &observed)

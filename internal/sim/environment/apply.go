@@ -120,7 +120,7 @@ func (w *World) Apply(st Step) { //nolint:funlen // a table
 		w.resetEtcd(st.Server)
 	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet, UserTriesChange:
 		w.breakSpec(NoJoin + Defect(st.Kind-UserBreaksJoin))
-	case NodeOutlivesMachine, NodeInherited:
+	case NodeOutlivesMachine, WorkerNodeRestored, NodeInherited:
 		w.applyInheritance(st)
 	case UserChangesSurge:
 		w.Surge = 1 - w.Surge

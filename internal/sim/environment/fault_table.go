@@ -166,7 +166,7 @@ var faults = [NumFaults]struct {
 		usage: "Maximum number of Machines that lose their owner, and of restores of the management cluster",
 	},
 	NodeLeftBehind: {
-		name: "nodes-left-behind", steps: []Kind{NodeOutlivesMachine},
+		name: "nodes-left-behind", steps: []Kind{NodeOutlivesMachine, WorkerNodeRestored},
 		usage: "Maximum number of Nodes that outlive their Machine, and that a new server may inherit",
 	},
 }

@@ -33,8 +33,12 @@ func previousNodeSteps(out []Step, w *World) []Step {
 // used again. A replay does not follow the Nodes without a Machine, so a server may always find one there.
 func (r Assumptions) inheritanceSteps(out []Step, w *World, n int8) []Step {
 	s := &w.Servers[n]
-	if s.Inherited && s.Machine == Staying {
+	if s.Inherited && s.Machine == Staying && !s.Restored {
 		out = add(out, UserDeletesInherited, n)
+	}
+	hasRestoredNode := s.Restored && s.Node != NoNode && !s.Inherited
+	if hasRestoredNode && w.FaultsLeft.allows(NodeLeftBehind) {
+		out = add(out, WorkerNodeRestored, n)
 	}
 	if !w.Initialized || w.WholeDeleted || w.Operation.active() {
 		return out
@@ -66,6 +70,8 @@ func (w *World) applyInheritance(st Step) {
 	case NodeOutlivesMachine:
 		w.applyMachine(Step{Kind: MachineDeleted, Server: st.Server}, &w.Servers[st.Server])
 		w.PreviousNode = PreviousNodeReports
+	case WorkerNodeRestored:
+		w.Servers[st.Server].Inherited = true
 	case NodeInherited:
 		w.Servers[st.Server].Inherited = true
 		w.PreviousNode = NoPreviousNode

@@ -14,7 +14,7 @@ const (
 	SurvivorsUnknown
 )
 
-// lookAtRestore hides the server of a restore that is to be superseded.
+// lookAtRestore hides the server of a restore that is to be superseded, and whose Node a restored server has.
 func lookAtRestore(w World, v View) View {
 	v.Survivors = w.survivors()
 	if w.Operation.Supersedes {
@@ -22,6 +22,11 @@ func lookAtRestore(w World, v View) View {
 		v.Operation.CopyGone = false
 		for i := range v.Servers {
 			v.Servers[i].Restored = false
+		}
+	}
+	for i := range v.Servers {
+		if s := &v.Servers[i]; s.Restored {
+			s.Inherited = false
 		}
 	}
 	return v

@@ -159,6 +159,8 @@ const (
 	RestoreFails
 	EtcdResets
 	NodeOutlivesMachine
+	// WorkerNodeRestored: the restored server has the host of a worker, and gets its Node from the snapshot.
+	WorkerNodeRestored
 	// NodeInherited needs no Budget: a new server gets the name or the provider ID of a removed one.
 	NodeInherited
 	// A bad change, one for each Defect.

@@ -86,6 +86,7 @@ var sentences = [numKinds]string{
 	NodeDisappears:    "Node %s is gone",
 
 	NodeOutlivesMachine:      "Machine %s is gone, and its Node remains",
+	WorkerNodeRestored:       "%s gets the Node of a worker from the snapshot",
 	NodeInherited:            "%s inherits the Node of a removed server",
 	PreviousNodeTurnsUnknown: "the kubelet of the removed server no longer reports",
 	PreviousNodeDisappears:   "the Node of the removed server is gone",

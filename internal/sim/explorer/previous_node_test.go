@@ -27,6 +27,8 @@ func TestNodeOutlivesItsMachine(t *testing.T) {
 	noSpareHost.AtRest, noSpareHost.ClientPorts, noSpareHost.NoSpareHost = true, true, true
 	unread := usedHosts(3, 1)
 	unread.ReadFailures = true
+	restored := usedHosts(3, 0, environment.RestoreRequest)
+	restored.AtRest = true
 	for name, o := range map[string]Options{
 		"one server":                      usedHosts(1, 1),
 		"one server, a user deletes":      usedHosts(1, 1, environment.UserDelete),
@@ -36,6 +38,8 @@ func TestNodeOutlivesItsMachine(t *testing.T) {
 		"one server, a Machine is paused": usedHosts(1, 1, environment.MachinePause),
 		"a bad change, no spare host":     noSpareHost,
 		"external datastore":              external,
+		"one server is restored":          usedHosts(1, 1, environment.RestoreRequest),
+		"three servers are restored":      restored,
 	} {
 		t.Run(name, func(t *testing.T) { mustHold(t, o) })
 	}

@@ -40,7 +40,7 @@ func All() []harness.Scenario {
 		rotation.Three, inplace.PatchThree, rotation.One, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout, move.Stopped,
 		move.RestoredStale, move.Restored,
-		rollout.WorkersFollow, restore.WithWorkers, scripted.RestoreWhileWorkerDrains,
+		rollout.WorkersFollow, restore.WithWorkers, scripted.RestoreWhileWorkerDrains, restore.OntoWorkerHost,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass, rollout.MistypedVersion,
 		site.RebootThree, site.MinorRollsBack, site.RestoreLocal, site.RollbackOnSmallDisk, site.RebootSingle, site.WorkerCertificates,
 		sshhosts.Guide, teams.Two,
