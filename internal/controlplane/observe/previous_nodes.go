@@ -37,7 +37,10 @@ func findInherited(s *scope.Scope, w workloadView, observed *model.Observation) 
 		// Cluster API finds the Node by the provider ID, also before the server runs. For the planner, a Node proves a join.
 		_, listed := observed.MemberOf(m.Name)
 		mayRunThere := readyOf(node) != model.ConditionUnknown && (listed || !observed.ControlPlane.HasMembers())
-		if node != ofMember && !mayRunThere {
+		// A restore ends when its server runs on the Node. RKE2 gives that member a name without the Machine.
+		_, wasRestored := machine.Annotations[controlplanev1.RestoreAnnotation]
+		hasRunThere := node == ofMember || wasRestored
+		if !hasRunThere && !mayRunThere {
 			m.NodeName = ""
 			m.NodeAbsent = true
 			m.NodeRefMissing = false

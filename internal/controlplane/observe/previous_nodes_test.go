@@ -85,6 +85,17 @@ func TestInheritedNodeProvesNoJoin(t *testing.T) {
 	g.Expect(observed.PreviousNodes).To(BeEmpty())
 }
 
+func TestRestoredServerHasRunOnTheNodeOfAWorker(t *testing.T) {
+	g := NewWithT(t)
+	w := clustertest.New(t, 0)
+	m := w.AddServer(0)
+	metav1.SetMetaDataAnnotation(&m.ObjectMeta, controlplanev1.RestoreAnnotation, "ended")
+	g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
+	replaceNode(t, w, "n0", corev1.ConditionUnknown, map[string]string{controlplanev1.FirstMachineAnnotation: "worker", memberName: "n0-0a1b2c3d"})
+	observed := look(t, w, observer(w, &network{}))
+	g.Expect(observed.Machines[0]).To(And(HaveField("InheritedNode", "n0"), HaveField("NodeName", "n0")))
+}
+
 // A kubelet does not change the provider ID of an existing Node, so Cluster API never finds the Node.
 func TestNodeInheritedByItsNameAlone(t *testing.T) {
 	g := NewWithT(t)
