@@ -42,7 +42,7 @@ func TestRKE2WritesAnEmptyCertificateAgain(t *testing.T) {
 	t.Parallel()
 	h := newFakeHost(t, "server")
 	h.prepare("lost", h.change(certificates), Succeeded)
-	h.run("touch loses-certificate")
+	h.run("touch loses-certificate; echo 13 >var/lib/rancher/drover/tasks/lost/work/health-timeout") // time for a second look
 	h.doSwitch(Succeeded)
 
 	// The disk gets room again long after the result.
@@ -50,6 +50,16 @@ func TestRKE2WritesAnEmptyCertificateAgain(t *testing.T) {
 	h.run("echo 100.0 >proc/uptime; echo 0 >fills-disk; touch freed.200")
 	h.doSwitch(Failed, "The disk of /data is full.")
 	h.run("test -e active; test -s data/server/tls/serving-kube-apiserver.crt")
+}
+
+func TestAFileThatRKE2IsWritingCausesNoRestart(t *testing.T) {
+	t.Parallel()
+	h := newFakeHost(t, "server")
+	h.prepare("a", h.change(certificates), Succeeded)
+	h.run("touch writes-slowly")
+	h.doSwitch(Succeeded)
+	h.want("wc -l <starts", "1")
+	h.want("cat data/agent/client-ca.crt", "whole")
 }
 
 func TestAStaticPodWithoutAMirrorPodHasToKeepRunning(t *testing.T) {

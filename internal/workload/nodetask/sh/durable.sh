@@ -45,7 +45,11 @@ empty_keys() {
         -print "$@" 2>/dev/null || true
 }
 
-has_empty_keys() { [ -n "$(empty_keys)" ]; }
+# has_empty_keys: at each start, RKE2 empties many of these files for a moment. Only a file that stays empty counts.
+has_empty_keys() {
+    emptied=$(empty_keys)
+    [ -n "$emptied" ] && sleep 3 && empty_keys | grep -qxF "$emptied"
+}
 
 remove_empty_keys() { empty_keys -delete | sed 's/^/removing the empty file /'; }
 

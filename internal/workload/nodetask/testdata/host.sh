@@ -41,8 +41,13 @@ timeout() {
 }
 
 # sleep: moves the clock of the host by five seconds. The API server gets the file metrics.SECOND at that second, and the
-# file freed.SECOND ends a lack of space.
+# file freed.SECOND ends a lack of space. With the file writes-slowly, RKE2 empties a file now and fills it at the next call.
 sleep() {
+    if [ -e "$ROOT/writes-slowly" ] && [ -e "$D/agent/client-ca.crt" ]; then
+        echo whole >"$D/agent/client-ca.crt"
+        command rm "$ROOT/writes-slowly"
+    fi
+    [ ! -e "$ROOT/writes-slowly" ] || [ ! -e "$ROOT/active" ] || : >"$D/agent/client-ca.crt"
     IFS=. read -r second _ <"$ROOT/proc/uptime"
     echo "$((second + 5)).0" >"$ROOT/proc/uptime"
     [ ! -e "$ROOT/freed.$second" ] || rm "$ROOT/free"
