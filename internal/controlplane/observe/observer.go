@@ -121,9 +121,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.ControlPlane.Initialized = observed.ControlPlane.Initialized || w.hasServer()
 	observed.ControlPlane.NetworkOptional = networkOptional(s, w)
 	observed.Etcd = o.etcd(ctx, s, w)
-	findNewNodes(ctx, s, w, &observed)
-	findInherited(s, w, &observed)
-	observed.PreviousNodes = o.previousNodes(ctx, s, w)
+	o.matchNodes(ctx, s, w, &observed)
 	observed.Backup = o.backup(ctx, s, w)
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
 	o.addAccess(ctx, s, w, &observed)
@@ -148,6 +146,13 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	o.slowJoins(ctx, s, &observed)
 	o.nextServer(ctx, s, &observed)
 	return observed, nil
+}
+
+// matchNodes adds which Nodes are new, inherited or left behind. It needs the members of etcd.
+func (o *Observer) matchNodes(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) {
+	findNewNodes(ctx, s, w, observed)
+	findInherited(s, w, observed)
+	observed.PreviousNodes = o.previousNodes(ctx, s, w)
 }
 
 // addAccess adds how the cluster is reached.

@@ -111,7 +111,8 @@ func (s *site) moves(next node.Step) []move[site] {
 	// Drover looks at the hooks before it deletes or creates a server.
 	isPrepared := next != node.AddHooks && !s.paused
 	facts := s.facts()
-	mayCreate := isPrepared && !s.serverNeedsHost && !(s.restores && facts.HoldsRestoredServer())
+	goesFirst := s.restores && facts.HoldsRestoredServer()
+	mayCreate := isPrepared && !s.serverNeedsHost && !goesFirst
 	isAtRest := s.isCalm() && !s.paused
 	isFree := !s.paused && !s.hasHooks
 	skipsDrain := !s.hasServer || (!s.hasHooks && (s.isDrained || s.isGivenUp))
