@@ -18,6 +18,7 @@ var (
 	RunbookStuckDrain        = Manual + "operate/stuck-drain.md"
 	RunbookHostNotDeleted    = Manual + "operate/host-not-deleted.md"
 	RunbookForeignHook       = Manual + "operate/host-not-deleted.md#a-foreign-hook-blocks"
+	RunbookWorkerKeepsHost   = Manual + "operate/host-not-deleted.md#a-worker-waits-for-a-server"
 	RunbookClusterNotDeleted = Manual + "operate/host-not-deleted.md#a-cluster-is-not-deleted"
 	RunbookSeveralDeleted    = Manual + "operate/several-deleted.md"
 

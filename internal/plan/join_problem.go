@@ -138,7 +138,7 @@ func (v *view) notProvisioned(m *model.Machine) joinProblem {
 	}
 	if worker := v.Workers.KeptHost; worker != "" && m.Restored && m.UnlinkedNode == nil {
 		o.what += "; the deleted worker " + worker + " keeps its host until the restore has ended (if no host is free: " +
-			model.Manual + "operate/host-not-deleted.md#a-worker-waits-for-a-server)"
+			model.RunbookWorkerKeepsHost + ")"
 	}
 	return o
 }
