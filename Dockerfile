@@ -1,6 +1,6 @@
 # The container image of the manager, for those who build with a container runtime. `make release` builds the same image
 # without one.
-FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum go.work ./
 COPY api/go.mod api/go.sum api/

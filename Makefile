@@ -13,6 +13,7 @@ FOR_COMPILERS := '-toolexec=env GOGC=1000 GOMEMLIMIT=2GiB GOMAXPROCS=1'
 export GOFLAGS = $(strip -buildvcs=false $(FOR_COMPILERS) $(EXTRA_GOFLAGS))
 
 BIN := $(CURDIR)/bin
+# The name of the lab's Kubernetes, by which manifests ask for it. lab/go.mod may have a later patch release.
 KUBE_VERSION := v1.36.3
 # Kubernetes reports the version that is stamped at link time.
 KUBE_LDFLAGS := -s -w $(foreach p,k8s.io/component-base/version k8s.io/client-go/pkg/version,\
@@ -87,7 +88,7 @@ generate-manifests generate-pages lab providers repository qualify conformance-p
 # The heavy parts are built once; they change only with their versions.
 $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod \
 	$(wildcard $(patsubst %,lab/%/*.go,cmd/kube $(addprefix internal/,rke2 ownrelease kubeprogram machine/kubelet machine/paths)))
-	@$(PROGRESS) "building bin/kube: etcd, Kubernetes $(KUBE_VERSION), k3s" \
+	@$(PROGRESS) "building bin/kube: etcd, Kubernetes, k3s" \
 		go -C lab build -ldflags '$(KUBE_LDFLAGS)' -o $@ ./cmd/kube
 
 # Another release of Cluster API's core for the laboratory, as a version of its Go module. Default: that of lab/go.mod.
@@ -298,7 +299,7 @@ ui-screenshot: ui-test ## Renew docs/images/ui.png; other views are in bin/scree
 	cp $(BIN)/screenshots/overview-light.png docs/images/ui.png
 
 .PHONY: recipes-test
-recipes-test: envtest drover $(addprefix $(BIN)/,capi-operator clusterctl kustomize-controller kustomize release) ## Run the recipes of the pages against Cluster API Operator and Flux (needs Go 1.26.6, iproute2, and root or user namespaces)
+recipes-test: envtest drover $(addprefix $(BIN)/,capi-operator clusterctl kustomize-controller kustomize release) ## Run the recipes of the pages against Cluster API Operator and Flux (needs iproute2, and root or user namespaces)
 	DROVER_TEST_SKIPPED= go test -tags recipes -exec $(CURDIR)/scripts/loopback-only.sh -p 1 -count=1 -timeout 60m -v -run '^TestRecipe' ./test/gitops ./test/release
 
 $(BIN)/capi-operator: tools/installers/go.mod tools/installers/go.sum

@@ -9,7 +9,7 @@ need() {
 		missing=1
 	fi
 }
-need go "Install Go 1.26 or later: https://go.dev/dl"
+need go "Install Go 1.27 or later: https://go.dev/dl"
 need git "Install git."
 if [ "$(uname -s)" != Linux ]; then
 	echo "missing: Linux. The lab uses namespaces; run it in a Linux virtual machine." >&2
@@ -18,8 +18,8 @@ fi
 if command -v go >/dev/null 2>&1; then
 	version=$(go env GOVERSION | sed 's/^go//')
 	case $version in
-	1.[0-9].* | 1.1[0-9]* | 1.2[0-5]*)
-		echo "missing: Go 1.26 or later; this is Go $version." >&2
+	1.[0-9].* | 1.1[0-9]* | 1.2[0-6]*)
+		echo "missing: Go 1.27 or later; this is Go $version." >&2
 		missing=1
 		;;
 	esac

@@ -24,6 +24,6 @@ jobs:
         cache-dependency-path: '**/go.sum'
     - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
       with:
-        node-version: 20
+        node-version: 26
     # Ubuntu 24.04 does not let unprivileged users create the namespaces of the lab.
     - run: sudo --preserve-env env "PATH=$PATH" .ci/run

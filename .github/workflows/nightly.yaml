@@ -18,7 +18,7 @@ jobs:
         persist-credentials: false
     - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
-        go-version: '1.26'
+        go-version: '1.27'
         check-latest: true
     - run: make vulncheck
   qualify:
@@ -47,7 +47,7 @@ jobs:
         fetch-depth: 0 # checks build earlier commits
     - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
-        go-version: '1.26'
+        go-version: '1.27'
         check-latest: true
         cache-dependency-path: '**/go.sum'
     - name: Make room for the labs

@@ -34,7 +34,7 @@ jobs:
         printf '%s\n' "url=$url" "artifact=manual-$GITHUB_RUN_ATTEMPT" >>"$GITHUB_OUTPUT"
     - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
       with:
-        node-version: 20
+        node-version: 26
         package-manager-cache: false
     - run: make docs
       env:

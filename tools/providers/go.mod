@@ -1,7 +1,7 @@
 // The modules whose CRDs the tests and the lab use. No code is built from these modules.
 module github.com/drover-project/drover/tools/providers
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/metal3-io/baremetal-operator v0.13.2

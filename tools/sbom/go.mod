@@ -1,6 +1,6 @@
 module github.com/drover-project/drover/tools/sbom
 
-go 1.26.0
+go 1.27.0
 
 require (
 	dario.cat/mergo v1.0.0 // indirect

@@ -2,10 +2,10 @@ package conversion
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"io"
 	"net/http"
 
-	"github.com/go-json-experiment/json"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
