@@ -152,7 +152,7 @@ func readsPipeStatus(statement *syntax.Stmt, source string) bool {
 	return !defines && strings.Contains(source, "PIPESTATUS")
 }
 
-// hereDocument matches the redirection at which the parser reports a here-document without an end.
+// hereDocument matches the redirection at which parseShell reports a here-document without an end.
 var hereDocument = regexp.MustCompile(`^(\d+|\{\w+\})?<<`)
 
 // checkSyntax warns about commands that no shell can parse, and reports whether more lines can follow the commands.

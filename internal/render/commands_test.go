@@ -130,6 +130,7 @@ func TestCommands(t *testing.T) {
 		"a here-document to the end": {post: []string{"true", "cat <<X", "a"}, output: "a\n\n", warned: "postRKE2Commands[1]: line 1 "},
 		"a quoted one to the end":    {post: []string{"cat <<'X'", "a"}, output: "a\n\n", warned: "postRKE2Commands[0]: line 1 "},
 		"an escaped one to the end":  {post: []string{"cat 0<<-\\X", "a"}, output: "a\n\n", warned: "postRKE2Commands[0]: line 1 "},
+		"an indented end":            {post: []string{"cat <<X", " X"}, output: " X\n\n", warned: "postRKE2Commands[0]: line 1 "},
 		"no fi":                      {pre: []string{"true", "true\nif true; then", "echo hunter2"}, warned: "preRKE2Commands[1]: line 2 "},
 		"too deep for the parser":    {pre: []string{"echo a # " + strings.Repeat("(", 5000), "echo b"}, output: "a\nb\n", notes: "0 pre[0-1]\n0\n0 done\n"},
 	} {

@@ -59,6 +59,7 @@ func userIgnition(in *Input) (*types.Config, string) {
 		}
 	}
 	warnAboutPlainHTTP(in, &config)
+	warnAboutPartitions(in, &config)
 	return &config, releaseOf(data)
 }
 
@@ -76,6 +77,18 @@ func warnAboutPlainHTTP(in *Input, config *types.Config) {
 	}) {
 		in.warn(userConfigField, "a source uses http:// without a checksum, so an attacker on the network can replace what hosts download: "+
 			"use https://, or set verification.hash")
+	}
+}
+
+// warnAboutPartitions warns about a disk that the parser accepts, but not the older Ignition of many images.
+func warnAboutPartitions(in *Input, config *types.Config) {
+	for i, disk := range config.Storage.Disks {
+		removes := slices.ContainsFunc(disk.Partitions, func(p types.Partition) bool { return !ptr.Deref(p.ShouldExist, true) })
+		lacksNumber := slices.ContainsFunc(disk.Partitions, func(p types.Partition) bool { return p.Number == 0 })
+		if removes && lacksNumber {
+			in.warn(userConfigField, "storage.disks[%d] removes a partition and has one without a number, so a host with Ignition before 2.27 does not boot: "+
+				"give each partition a number", i)
+		}
 	}
 }
 

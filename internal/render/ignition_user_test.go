@@ -147,3 +147,13 @@ func TestIgnitionStrict(t *testing.T) {
 		t.Errorf("strict: %v", err)
 	}
 }
+
+func TestADiskThatOlderHostsRefuseGetsAWarning(t *testing.T) {
+	for partition, warns := range map[string]bool{`{"label": "data"}`: true, `{"label": "data", "number": 2}`: false} {
+		problems, warnings := Check(withUserConfig(`{"ignition": {"version": "3.3.0"}, "storage": {"disks": [
+			{"device": "/dev/sdb", "partitions": [{"number": 1, "shouldExist": false}, ` + partition + `]}]}}`))
+		if got := Problems(warnings).Error(); len(problems) > 0 || strings.Contains(got, "storage.disks[0]") != warns {
+			t.Errorf("%s: problems %v, warnings %q", partition, problems, got)
+		}
+	}
+}

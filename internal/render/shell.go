@@ -23,12 +23,25 @@ func parseShell(text string) (*syntax.File, error) {
 	text = strings.ReplaceAll(text, "\r", "^")
 	file, err := syntax.NewParser(syntax.Variant(syntax.LangBash)).Parse(strings.NewReader(text), "")
 	if err == nil {
-		return file, nil
+		return file, checkHereDocuments(file)
 	}
 	if file, posixErr := syntax.NewParser(syntax.Variant(syntax.LangPOSIX)).Parse(strings.NewReader(text), ""); posixErr == nil {
-		return file, nil
+		return file, checkHereDocuments(file)
 	}
 	return nil, err
+}
+
+// checkHereDocuments refuses a here-document without an end. The parser accepts it, as shells do, but all further lines
+// of the bootstrap script would become its text.
+func checkHereDocuments(file *syntax.File) error {
+	for node := range syntax.Preorder(file) {
+		r, ok := node.(*syntax.Redirect)
+		isHereDocument := ok && (r.Op == syntax.Hdoc || r.Op == syntax.DashHdoc)
+		if isHereDocument && !r.ClosePos.IsValid() {
+			return syntax.ParseError{Pos: r.Pos(), Text: "here-document without an end"}
+		}
+	}
+	return nil
 }
 
 // errorOffset returns the offset of an error of parseShell.
