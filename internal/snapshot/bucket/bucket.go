@@ -187,12 +187,7 @@ func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
 	defer cancel()
 	folder, _ := path.Split(b.key("file"))
 	ctx = context.WithValue(ctx, budgetKey{}, &budget{isListing: true})
-	found := b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: folder + prefix, MaxKeys: pageEntries})
-	defer func() {
-		cancel()
-		for range found { // the client's goroutine ends only if its last error is received
-		}
-	}()
+	found := b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: folder + prefix, MaxKeys: pageEntries})
 	var out []Object
 	var entries, names int
 	for info := range found {
@@ -204,6 +199,10 @@ func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
 		if !strings.HasSuffix(info.Key, "/") {
 			out = append(out, Object{Name: path.Base(info.Key), Size: info.Size, Modified: info.LastModified})
 		}
+	}
+	// If the time is up between two pages, the client ends the listing without an error.
+	if err := ctx.Err(); err != nil {
+		return nil, b.failed("list", prefix, err)
 	}
 	return out, nil
 }

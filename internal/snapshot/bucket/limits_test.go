@@ -113,3 +113,11 @@ func TestSwitchOfProtocolsEndsTheRequest(t *testing.T) {
 	_, err := silent.List(t.Context(), "")
 	NewWithT(t).Expect(err).To(HaveOccurred())
 }
+
+func TestACanceledListingIsNotComplete(t *testing.T) {
+	_, settings := buckettest.Start(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := plain(t, settings, pages(entry(1), 1, 2)).List(ctx, "")
+	NewWithT(t).Expect(err).To(HaveOccurred())
+}
