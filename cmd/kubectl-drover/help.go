@@ -120,14 +120,30 @@ func ownFlags(c *cobra.Command) (own *pflag.FlagSet, hasKubectlFlags bool) {
 	return own, hasKubectlFlags
 }
 
+// plainSwitch hides from pflag that a value is a switch, which would get "[=true|false]" after its name.
+type plainSwitch struct{ pflag.Value }
+
+// usages returns the lines of a help that describe flags.
+func usages(flags *pflag.FlagSet, width int) string {
+	shown := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.VisitAll(func(f *pflag.Flag) {
+		plain := *f
+		if f.Value.Type() == "bool" {
+			plain.Value = plainSwitch{f.Value}
+		}
+		shown.AddFlag(&plain)
+	})
+	return shown.FlagUsagesWrapped(width)
+}
+
 // setUsage lists the many flags of kubectl only in the help of the root, where they hide no flag of a command.
 func setUsage(root *cobra.Command) {
 	cobra.AddTemplateFunc("flagUsages", func(c *cobra.Command) string {
 		own, hasKubectlFlags := ownFlags(c)
-		text := linked(own.FlagUsagesWrapped(widthOf(c)))
+		text := linked(usages(own, widthOf(c)))
 		switch {
 		case !c.HasParent():
-			return text + "\nFlags of kubectl, for each command that reads a cluster:\n" + kubectlFlags().FlagUsagesWrapped(widthOf(c))
+			return text + "\nFlags of kubectl, for each command that reads a cluster:\n" + usages(kubectlFlags(), widthOf(c))
 		case hasKubectlFlags:
 			return text + "\nThe flags of kubectl, such as -n and --context, apply too: kubectl drover --help"
 		default:

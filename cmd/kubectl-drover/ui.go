@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -20,7 +21,7 @@ import (
 // serving holds the flags of ui.
 type serving struct {
 	fleetFlags
-	port      uint16
+	port      uint
 	noBrowser bool
 }
 
@@ -74,12 +75,15 @@ func uiCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return s.run(c.Context(), c.OutOrStdout(), c.ErrOrStderr()) },
 	}
 	s.add(c.Flags())
-	c.Flags().Uint16Var(&s.port, "port", 0, "Port on 127.0.0.1. Defaults to a free port")
+	c.Flags().UintVar(&s.port, "port", 0, "Port on 127.0.0.1. Defaults to a free port")
 	c.Flags().BoolVar(&s.noBrowser, "no-browser", false, "Only print the address of the page")
 	return c
 }
 
 func (s *serving) run(ctx context.Context, out, warnings io.Writer) error {
+	if s.port > math.MaxUint16 {
+		return fmt.Errorf("--port %d is out of range: the highest port is %d", s.port, math.MaxUint16)
+	}
 	config, filter, err := s.load("")
 	if err != nil {
 		return err
@@ -96,7 +100,7 @@ func (s *serving) run(ctx context.Context, out, warnings io.Writer) error {
 		return err
 	}
 	board := ui.NewBoard(s.title(config, filter))
-	server, err := ui.Listen(ctx, s.port, board, reader)
+	server, err := ui.Listen(ctx, uint16(s.port), board, reader)
 	if err != nil {
 		return err
 	}
