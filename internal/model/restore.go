@@ -104,4 +104,6 @@ type Survivors struct {
 type GoingWorker struct {
 	Machine string `json:"machine"`
 	Paused  bool   `json:"paused,omitzero"`
+	// Step is what the deletion waits for, or why its host can't be read. Empty if unknown.
+	Step string `json:"step,omitzero"`
 }

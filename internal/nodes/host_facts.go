@@ -5,6 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
@@ -52,12 +53,14 @@ func (h hosts) read(ctx context.Context, m *clusterv1.Machine) (node.HostFacts, 
 		IsGivenUp:        metav1.HasAnnotation(m.ObjectMeta, clusterv1.ExcludeNodeDrainingAnnotation),
 		HasHooks:         workers.HasHostHooks(m),
 	}
-	if f.HasServer || !f.Deleted || f.IsGivenUp {
+	if f.HasServer || !f.Deleted || !f.HasNode {
 		return f, nil
 	}
 	// The status of the Machine does not tell: a hook that comes late hides how far the deletion is.
 	host := scope.LookUp(ctx, h.live, h.cached, m.Spec.InfrastructureRef, m.Namespace)
-	f.IsGivenUp = host.Missing || (host.Object != nil && host.Object.GetDeletionTimestamp() != nil)
+	isHostDeleted := host.Missing || (host.Object != nil && host.Object.GetDeletionTimestamp() != nil)
+	f.IsGivenUp = f.IsGivenUp || isHostDeleted
+	f.FreesOnlyHost = isHostDeleted && workers.HasUniqueNode(m)
 	return f, host.Err
 }
 
@@ -69,13 +72,25 @@ func FirstToGo(ctx context.Context, s *scope.Scope, live, cached client.Reader) 
 	}
 	all := hostsOf(s, machines, live, cached)
 	for i := range machines {
-		facts, err := all.read(ctx, &machines[i])
-		if err != nil {
-			return nil, err
-		}
-		if facts.HoldsRestoredServer() {
-			return &model.GoingWorker{Machine: machines[i].Name, Paused: facts.Paused}, nil
+		m := &machines[i]
+		facts, err := all.read(ctx, m)
+		switch {
+		case err != nil:
+			return &model.GoingWorker{Machine: m.Name, Paused: facts.Paused, Step: err.Error()}, nil //nolint:nilerr // the wait names the error
+		case facts.HoldsRestoredServer():
+			return &model.GoingWorker{Machine: m.Name, Paused: facts.Paused, Step: conditions.GetMessage(m, clusterv1.MachineDeletingCondition)}, nil
 		}
 	}
 	return nil, nil
+}
+
+// MayHoldRestoredServer reports whether FirstToGo is likely to return a Machine if a restore starts now.
+func MayHoldRestoredServer(m *clusterv1.Machine) bool {
+	if !workers.Is(m) || workers.Stays(m) || !m.Status.NodeRef.IsDefined() {
+		return false
+	}
+	if conditions.GetReason(m, clusterv1.MachineDeletingCondition) == clusterv1.MachineDeletingWaitingForInfrastructureDeletionReason {
+		return !workers.HasUniqueNode(m)
+	}
+	return metav1.HasAnnotation(m.ObjectMeta, clusterv1.ExcludeNodeDrainingAnnotation)
 }

@@ -1,13 +1,17 @@
 package nodes
 
 import (
+	"context"
+	"errors"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
@@ -137,4 +141,60 @@ func TestWorkerWithoutHostGoesBeforeTheRestoredServer(t *testing.T) {
 	s.current(held).Annotations[clusterv1.ExcludeNodeDrainingAnnotation] = ""
 	s.g.Expect(s.Management.Update(t.Context(), held)).To(Succeed())
 	s.g.Expect(s.keptHosts(restoring())).To(ConsistOf("held"), "the restored server would take the host")
+}
+
+// withoutHosts can't read infrastructure machines.
+type withoutHosts struct{ client.Reader }
+
+func (r withoutHosts) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
+	if _, ok := object.(*unstructured.Unstructured); ok {
+		return errors.New("forbidden")
+	}
+	return r.Reader.Get(ctx, key, object, options...)
+}
+
+func TestTheRestoredServerWaitsOnlyForANodeThatItCanGet(t *testing.T) {
+	for name, c := range map[string]struct {
+		node, providerID          string
+		inSet, unreadable, isHeld bool
+		waits                     bool
+	}{
+		"named after its host":            {node: "host-a", providerID: "lab://w-x7k2p", inSet: true, waits: true},
+		"with the ID of its host":         {node: "w-x7k2p", providerID: "lab://host-a", inSet: true, waits: true},
+		"named by a user":                 {node: "w-x7k2p", providerID: "lab://w-x7k2p", waits: true},
+		"unique":                          {node: "w-x7k2p", providerID: "lab://w-x7k2p", inSet: true},
+		"unique, and still with its host": {node: "w-x7k2p", providerID: "lab://w-x7k2p", inSet: true, isHeld: true, waits: true},
+		"unreadable":                      {node: "w-x7k2p", providerID: "lab://w-x7k2p", inSet: true, unreadable: true, waits: true},
+		"unreadable, without a Node":      {unreadable: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			server, worker := s.Scope().Machines["m0"], s.worker("w-x7k2p", c.node)
+			worker.Spec.InfrastructureRef, worker.Spec.ProviderID = server.Spec.InfrastructureRef, c.providerID
+			if !c.isHeld {
+				worker.Spec.InfrastructureRef.Name = "gone"
+			}
+			if c.inSet {
+				worker.Labels[clusterv1.MachineSetNameLabel] = "w"
+			}
+			s.g.Expect(s.Management.Update(t.Context(), worker)).To(Succeed())
+			s.deleted(worker)
+			s.deleted(server)
+			s.current(server).Finalizers = nil
+			s.g.Expect(s.Management.Update(t.Context(), server)).To(Succeed())
+			in := s.Scope()
+			in.Operation = &record.Operation{Kind: record.Restores, Record: &record.Record{Phase: record.Started}}
+			var live client.Reader = s.Management
+			if c.unreadable {
+				live = withoutHosts{live}
+			}
+
+			going, err := FirstToGo(t.Context(), in, live, s.Management)
+			s.g.Expect(err).NotTo(HaveOccurred())
+			s.g.Expect(going != nil).To(Equal(c.waits))
+			if c.unreadable && c.waits {
+				s.g.Expect(going.Step).To(ContainSubstring("forbidden"))
+			}
+		})
+	}
 }

@@ -82,8 +82,11 @@ func goingWorkerWait(worker *model.GoingWorker) model.Wait {
 		Cause: model.CauseHostDeletion, Remedies: []model.WaitRemedy{model.RemedyCheckInfrastructure}, Recheck: soon,
 		Message: "the deleted worker " + worker.Machine + " has to go first: the restored server could get its host, and lose the Node with it",
 		Blockers: []model.Blocker{{
-			Kind: "Machine", Name: worker.Machine, Unblock: "wait until the infrastructure provider has deleted the host; the condition Deleting shows the step",
+			Kind: "Machine", Name: worker.Machine, Unblock: "wait until the Machine is gone, or correct what stops its deletion",
 		}},
+	}
+	if worker.Step != "" {
+		w.Blockers[0].Unblock += ": " + worker.Step
 	}
 	if worker.Paused {
 		w.Blockers[0].Unblock = "the Machine is paused: remove the annotation cluster.x-k8s.io/paused"

@@ -98,6 +98,9 @@ func compareWorkers(ctx context.Context, cached client.Reader, s *scope.Scope, r
 	c.release, _ = version.Parse(rec.Version)
 	for i := range machines {
 		c.addMachine(&machines[i])
+		if rec.HostPath == "" && nodes.MayHoldRestoredServer(&machines[i]) {
+			c.going = append(c.going, machines[i].Name)
+		}
 	}
 	for _, g := range groups {
 		c.addPool(g, machines)
@@ -116,7 +119,7 @@ type comparison struct {
 	// release is that of the data, zero if unknown.
 	release version.Version
 
-	removed, registering, byHand, paused, newer []string
+	removed, registering, byHand, paused, newer, going []string
 }
 
 func (c *comparison) addMachine(m *clusterv1.Machine) {
@@ -165,6 +168,7 @@ func (c *comparison) describe() string {
 			out = append(out, fmt.Sprintf(format, strings.Join(names, ", ")))
 		}
 	}
+	add(c.going, "These workers are being deleted, and the restore creates no server until they are gone, so let their deletion end first: %s")
 	add(c.registering, "These workers are newer than the data, so Drover restarts RKE2 there, and they lose their pods and what was set on their Nodes since they joined: %s")
 	if c.losesToken {
 		add(c.byHand, "These workers are newer than the data, and may have a token that the data lack, so delete them after the restore: %s")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -49,6 +50,27 @@ func TestTheConfirmationNamesTheWorkersThatDiffer(t *testing.T) {
 
 	rec.OtherCluster = "lost"
 	g.Expect(verifier.workerNodes(t.Context(), w.Scope(), rec, nodes)).To(HaveField("Omitted", BeEmpty()), "these workers may still run")
+}
+
+func TestTheConfirmationNamesAWorkerWhoseHostDoesNotGo(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	for name, step := range map[string]string{
+		"stuck": clusterv1.MachineDeletingWaitingForInfrastructureDeletionReason, "draining": clusterv1.MachineDeletingDrainingNodeReason,
+	} {
+		m := builder.Worker(w.Cluster, name)
+		m.Finalizers = []string{clusterv1.MachineFinalizer}
+		w.Create(w.Management, m)
+		m.Status.NodeRef.Name = "host-of-" + name
+		m.Status.Conditions = []metav1.Condition{{Type: clusterv1.MachineDeletingCondition, Status: metav1.ConditionTrue, Reason: step}}
+		g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
+		g.Expect(w.Management.Delete(t.Context(), m)).To(Succeed())
+	}
+	rec := &record.Record{}
+	rec.Workers = &record.WorkerNodes{}
+	g.Expect(compareWorkers(t.Context(), w.Management, w.Scope(), rec)).To(HaveSuffix("let their deletion end first: stuck"))
+
+	rec.HostPath = "/var/lib/rancher/rke2/server/db/snapshots/a"
+	g.Expect(compareWorkers(t.Context(), w.Management, w.Scope(), rec)).To(BeEmpty(), "the only server keeps its host")
 }
 
 func TestTheNoteSurvivesAFailedRead(t *testing.T) {

@@ -36,7 +36,7 @@ var texts = []string{
 	"ExcludeFromLoadBalancers.Machine",
 	"Exclusion.Kind", "Exclusion.Message", "Exclusion.Name", "Exclusion.Unblock",
 	"Fact.Reason", "FailingCheck.Name", "FailingCheck.Problem",
-	"GoingWorker.Machine",
+	"GoingWorker.Machine", "GoingWorker.Step",
 	"Health.LastRestart", "Health.Restarts",
 	"Hook.Name", "Hook.Owner",
 	"HostReport.Address", "HostReport.DataDir", "HostReport.Object", "HostReport.Text",

@@ -27,6 +27,13 @@ func Is(m *clusterv1.Machine) bool {
 // Stays reports whether a Machine is a worker that is not being deleted.
 func Stays(m *clusterv1.Machine) bool { return Is(m) && m.DeletionTimestamp.IsZero() }
 
+// HasUniqueNode reports whether no other Machine can get the name or the provider ID of a worker's Node, because both
+// contain a name that a MachineSet has made up. A Machine that a user has named may have the name of its host.
+func HasUniqueNode(m *clusterv1.Machine) bool {
+	_, hasRandomName := m.Labels[clusterv1.MachineSetNameLabel]
+	return hasRandomName && strings.Contains(m.Status.NodeRef.Name, m.Name) && strings.Contains(m.Spec.ProviderID, m.Name)
+}
+
 // IsConfigured reports whether a Machine is a worker that stays, and has an RKE2Config of its own.
 func IsConfigured(m *clusterv1.Machine) bool { return Stays(m) && HasRKE2Config(&m.Spec) }
 

@@ -14,7 +14,9 @@ type HostFacts struct {
 	HasNode bool
 	// IsGivenUp is true if a user has excluded the drain, or if the deletion of the host has begun.
 	IsGivenUp bool
-	HasHooks  bool
+	// FreesOnlyHost is true if the deletion of the host has begun, and no other Machine can get the Node.
+	FreesOnlyHost bool
+	HasHooks      bool
 	// BudgetsAreTrue is true if Drover has seen that no budget of the worker's pods counts a pod without a Node.
 	BudgetsAreTrue bool
 }
@@ -73,7 +75,8 @@ func (f *HostFacts) awaitsDrain() bool { return f.Deleted && f.HasNode && !f.IsG
 // Node. Cluster API would delete that Node as soon as the cluster answers, and RKE2 would stop the server.
 func (f *HostFacts) HoldsRestoredServer() bool {
 	mayLoseHost := f.IsGivenUp || (!f.HasHooks && !f.Paused)
-	return f.Deleted && f.HasNode && mayLoseHost
+	mayShareNode := f.HasNode && !f.FreesOnlyHost
+	return f.Deleted && mayLoseHost && mayShareNode
 }
 
 // AllForHost returns the rules of NextForHost.

@@ -28,6 +28,8 @@ type site struct {
 	hasHooks, isDrained bool
 	// isGivenUp is true if a user has excluded the drain.
 	paused, isGivenUp bool
+	// hasUniqueNode is true if no other Machine gets the name of the worker's Node.
+	hasUniqueNode bool
 	// metRestore is true if the worker was deleted before a restore had ended.
 	metRestore bool
 
@@ -41,7 +43,7 @@ type site struct {
 // ExploreHosts is Explore for the rules of a worker's host.
 func ExploreHosts(rules node.Rules[node.HostFacts], edits uint8) (states int, violations map[Invariant]string) {
 	return model[site]{
-		starts:   []site{{hasServer: true}},
+		starts:   []site{{hasServer: true}, {hasServer: true, hasUniqueNode: true}},
 		next:     func(s *site) node.Step { return rules.Next(s.facts()) },
 		carryOut: (*site).carryOut,
 		moves:    (*site).moves,
@@ -63,6 +65,7 @@ func (s *site) facts() node.HostFacts {
 		Restores: s.restores, HasServer: s.hasServer, HasDeletedServer: s.serverNeedsHost && !s.hasServer,
 		Paused: s.paused, Deleted: s.deletion != notDeleted, HasNode: true,
 		IsGivenUp: s.isGivenUp || s.deletion == hostDeleted, HasHooks: s.hasHooks, BudgetsAreTrue: !s.hasLostPods,
+		FreesOnlyHost: s.hasUniqueNode && s.deletion == hostDeleted,
 	}
 }
 
@@ -86,7 +89,7 @@ func (s *site) carryOut(step node.Step) Invariant {
 
 func (s *site) harm() (Invariant, string) {
 	switch {
-	case s.hostIsTaken && s.deletion == hostDeleted:
+	case s.hostIsTaken && s.deletion == hostDeleted && !s.hasUniqueNode:
 		return ServerKeepsNode, "Cluster API deletes the Node by its name"
 	case s.isGivenUp:
 		return withoutAnyProblems, ""
