@@ -21,7 +21,7 @@ import (
 
 var (
 	// description matches the text of a prometheus.Desc, which has no exported fields.
-	description = regexp.MustCompile(`fqName: "(\w+)", help: (".+"), constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
+	description = regexp.MustCompile(`fqName: "(\w+)", help: (".+"), unit: "\w*", constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
 	labelName   = regexp.MustCompile(`(\w+)(="[^"]*")?`)
 )
 
