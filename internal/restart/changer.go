@@ -220,7 +220,7 @@ func (c *Changer) Switch(ctx context.Context, s *Subject, to desired.State) erro
 		return nil // Follow closes the ID
 	}
 	err = nodetask.Start(ctx, cluster.Client(), s.task(r, nodetask.Switch))
-	if refused := (nodetask.Refused{}); errors.As(err, &refused) {
+	if refused, ok := errors.AsType[nodetask.Refused](err); ok {
 		state := model.ChangeCanceled
 		if r.Purpose() == model.ForRestore {
 			state = model.ChangeRunning // a canceled restore has no further attempt

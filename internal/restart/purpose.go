@@ -94,7 +94,7 @@ func (c *Changer) restartTask(ctx context.Context, s *Subject, r ChangeRecord) (
 	task.HealthTimeout = time.Duration(r.HealthTimeoutSeconds) * time.Second
 	from, to := s.StatesFor(r.Restart, r.Version)
 	task.Change, err = c.render(ctx, s, from, to)
-	if fault := (*bootstrapdata.Wait)(nil); errors.As(err, &fault) {
+	if fault, ok := errors.AsType[*bootstrapdata.Wait](err); ok {
 		err = nodetask.Refused{Reason: fault.Message}
 	}
 	return task, err

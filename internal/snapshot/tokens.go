@@ -57,7 +57,7 @@ func (t *tokens) opening(ctx context.Context, hash string) (string, error) {
 	if err == nil && cluster == t.cluster.Name {
 		return token, nil
 	}
-	if invalid := (*secrets.ContentError)(nil); errors.As(err, &invalid) {
+	if _, ok := errors.AsType[*secrets.ContentError](err); ok {
 		err = nil
 	}
 	return t.current, err

@@ -51,7 +51,7 @@ func (c *conn) Read(b []byte) (int, error) {
 // next begins the next message with data.
 func (c *conn) next() error {
 	_, message, err := c.NextReader()
-	if closed := (*websocket.CloseError)(nil); errors.As(err, &closed) {
+	if _, ok := errors.AsType[*websocket.CloseError](err); ok {
 		return io.EOF
 	}
 	if err != nil {

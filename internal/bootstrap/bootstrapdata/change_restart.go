@@ -88,7 +88,7 @@ func (r *Renderer) rotation(ctx context.Context, t *Target, restart desired.Rest
 		return rotation, nil
 	}
 	token, _, err := secrets.LookupKeptToken(ctx, r.Reader, t.Machine.Namespace, restart.TokenHash)
-	if content := (*secrets.ContentError)(nil); errors.As(err, &content) {
+	if _, ok := errors.AsType[*secrets.ContentError](err); ok {
 		return rotation, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "the new token is not available: %v", err)
 	}
 	if err != nil {

@@ -106,7 +106,10 @@ func effectiveRef(src controlplanev1beta1.RKE2ControlPlaneSpec) corev1.ObjectRef
 
 // group returns the group of an apiVersion: the part before the last slash.
 func group(apiVersion string) string {
-	return apiVersion[:max(strings.LastIndex(apiVersion, "/"), 0)]
+	if name, _, found := strings.CutLast(apiVersion, "/"); found {
+		return name
+	}
+	return ""
 }
 
 // metadataToHub converts the metadata of a template. Empty maps become nil, because v1beta2 requires at least one

@@ -92,7 +92,7 @@ func usage(ctx context.Context, server corev1client.CoreV1Interface) (check.Usag
 		return check.Usage{}, err
 	}
 	response, err := c.Client.Do(request)
-	if failed := (*url.Error)(nil); errors.As(err, &failed) {
+	if failed, ok := errors.AsType[*url.Error](err); ok {
 		err = failed.Err // the URL names the endpoint, also on another route
 	}
 	if err != nil {

@@ -45,7 +45,7 @@ func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admissio
 	if err == nil {
 		err = newWrongDays(raw, req.OldObject.Raw)
 	}
-	if refusal := (unset.Refusal{}); errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[unset.Refusal](err); ok {
 		status := apierrors.NewInvalid(schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}, req.Name, field.ErrorList(refusal)).Status()
 		return admission.Response{AdmissionResponse: admissionv1.AdmissionResponse{Result: &status}}
 	}

@@ -136,8 +136,8 @@ func (p *Progress) planeLine(e timeline.Event) string {
 	}
 	_, text, _ := strings.Cut(e.Detail, ": ")
 	text = OneLine(text)
-	if i := strings.LastIndex(text, "* "); i >= 0 {
-		text = text[i+len("* "):]
+	if _, last, found := strings.CutLast(text, "* "); found {
+		text = last
 	}
 	if text == "" || text == p.plane {
 		return ""

@@ -135,10 +135,8 @@ func (e *Etcd) membersFrom(ctx context.Context, ip string) ([]Member, error) {
 
 // nodeOf cuts the suffix that RKE2 appends to the node's name (rke2: <node>-<8 hex digits>).
 func nodeOf(member string) string {
-	if i := strings.LastIndex(member, "-"); i > 0 {
-		return member[:i]
-	}
-	return member
+	node, _, _ := strings.CutLast(member, "-")
+	return node
 }
 
 func peerIP(m *pb.Member) string {
