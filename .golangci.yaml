@@ -68,7 +68,7 @@ linters:
         text: "SA1019: .*(InfrastructureRef|NodeDrainTimeout) is deprecated"
       # Its conditions and references are part of v1beta1 here.
       - linters: [staticcheck]
-        text: 'SA1019: "sigs.k8s.io/cluster-api/api/core/v1beta1" is deprecated'
+        text: 'SA1019: sigs.k8s.io/cluster-api/api/core/v1beta1 is deprecated'
 formatters:
   enable: [gofmt, goimports]
   settings:

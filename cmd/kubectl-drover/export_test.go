@@ -56,9 +56,9 @@ func TestExport(t *testing.T) {
 	g.Expect(stdout.String() + stderr.String()).To(And(ContainSubstring("Wrote 9 objects"), ContainSubstring("not encrypted"), Not(ContainSubstring(token))))
 
 	t.Log("each recipient decrypts the file")
-	first, err := age.GenerateX25519Identity()
+	first, err := age.GenerateX25519Identity() //nolint:staticcheck // users have such keys
 	g.Expect(err).NotTo(HaveOccurred())
-	second, err := age.GenerateX25519Identity()
+	second, err := age.GenerateX25519Identity() //nolint:staticcheck // users have such keys
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(run(all, "c", file, "--recipient", first.Recipient().String(), "--recipient", second.Recipient().String())).To(Succeed())
 	encrypted, err := os.ReadFile(file)

@@ -99,6 +99,7 @@ func servedVersions(t *testing.T, env *conversiontest.Environment, crd *apiexten
 // olderObjects is one object of each kind, as v1beta1.
 func olderObjects() []client.Object {
 	name := metav1.ObjectMeta{Namespace: "default", Name: "old"}
+	//nolint:staticcheck // older objects have the deprecated fields
 	spec := controlplanev1beta1.RKE2ControlPlaneSpec{
 		Version:           "v1.31.0+rke2r1",
 		InfrastructureRef: corev1.ObjectReference{APIVersion: "infrastructure.cluster.x-k8s.io/v1beta1", Kind: "DockerMachineTemplate", Name: "servers"},

@@ -33,7 +33,7 @@ func (n *node) wantMoved() {
 }
 
 func TestPreparedAndFinishedTasksMove(t *testing.T) {
-	n := withPreviousState(t, "mount -t tmpfs tmpfs "+previousDir)
+	n := withPreviousState(t, "mount -t tmpfs none "+previousDir)
 	// RKE2 is healthy, but nothing proves that the host has that change.
 	n.do(nodetask.Read, "failed", nodetask.Failed, "are in "+stateDir+"/tasks/failed/former.")
 	n.wantMoved()

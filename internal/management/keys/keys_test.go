@@ -142,8 +142,8 @@ func TestTopology(t *testing.T) {
 
 func writtenBy(manager, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Name: "a", Annotations: one(name, "true"), ManagedFields: []metav1.ManagedFieldsEntry{
-		{Manager: manager, FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:metadata":{"f:annotations":{"f:` + name + `":{}}}}`)}},
-		{Manager: "kubectl-create", FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:metadata":{"f:annotations":{"f:other":{}}}}`)}},
+		{Manager: manager, FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{"f:annotations":{"f:` + name + `":{}}}}`)},
+		{Manager: "kubectl-create", FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{"f:annotations":{"f:other":{}}}}`)},
 	}}
 }
 

@@ -132,6 +132,7 @@ func TestInstancesOfAPoolAreNoWorkers(t *testing.T) {
 	pool.Spec.Replicas, pool.Status.AvailableReplicas = new(int32(2)), new(int32(2))
 	joined := func(n int32) *Group {
 		pool.Status.NodeRefs = make([]corev1.ObjectReference, n)
+		//nolint:staticcheck // Cluster API writes the deprecated count
 		pool.Status.Deprecated = &clusterv1.MachinePoolDeprecatedStatus{V1Beta1: &clusterv1.MachinePoolV1Beta1DeprecatedStatus{ReadyReplicas: n}}
 		return OfPool(pool)
 	}

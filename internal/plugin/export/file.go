@@ -30,7 +30,7 @@ type Recipients []age.Recipient
 func ParseRecipients(keys []string) (Recipients, error) {
 	var out Recipients
 	for i, key := range keys {
-		parsed, err := age.ParseRecipients(strings.NewReader(strings.TrimSpace(key)))
+		parsed, err := age.ParseRecipients(strings.NewReader(strings.TrimSpace(key))) //nolint:staticcheck // X25519 keys of users keep working
 		if err != nil {
 			return nil, fmt.Errorf("recipient %d is not a public key of age: use the output of age-keygen -y KEYFILE, which begins with age1", i+1)
 		}

@@ -73,7 +73,7 @@ func (m *membership) serve(conn *tls.Conn, node string) {
 	defer server.Stop()
 	pb.RegisterClusterServer(server, e)
 	pb.RegisterMaintenanceServer(server, e)
-	(&http2.Server{}).ServeConn(conn, &http2.ServeConnOpts{Handler: server})
+	(&http2.Server{}).ServeConn(conn, &http2.ServeConnOpts{Handler: server}) //nolint:staticcheck // a tunnel has no listener
 }
 
 // Status implements etcdserverpb.MaintenanceServer.

@@ -151,7 +151,7 @@ func (u *fileUnit) run(ctx context.Context, settings unitSettings, active func()
 	go func() { main <- runAll("ExecStart") }()
 	if err := runAll("ExecStartPost"); err != nil {
 		cancel()
-		<-main
+		<-main //nolint:errcheck // it ends because of the cancellation
 		return err
 	}
 	active()

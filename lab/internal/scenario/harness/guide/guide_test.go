@@ -38,7 +38,7 @@ func TestAFailedCommandFailsItsBlock(t *testing.T) {
 		"false | cat\n":          "exit code 1",
 		"(exit 3)\n(exit 4)\n":   "exit code 4",
 		"no-such-command-here\n": "exit code 127",
-		"exit\nexit\n":           "the shell ended",
+		"exit\nexit\n":           "the shell ended", //nolint:dupword // two commands
 	} {
 		g := NewWithT(t)
 		terminal := open(t, func(string) {})
