@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -89,8 +88,7 @@ func (o *Observer) previousNode(ctx context.Context, s *scope.Scope, node *corev
 	if !out.Reports {
 		out.ResourceVersion = node.ResourceVersion
 	}
-	// No other Machine gets a name or a provider ID that is derived from the name of this Machine.
-	isUnique := strings.Contains(node.Name, out.Machine) && strings.Contains(node.Spec.ProviderID, out.Machine)
+	isUnique := nodeowner.IsNamedAfter(out.Machine, node.Name, node.Spec.ProviderID)
 	return out, !out.Deleting || !isUnique
 }
 

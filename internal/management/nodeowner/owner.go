@@ -4,6 +4,7 @@ package nodeowner
 
 import (
 	"cmp"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -33,4 +34,10 @@ func Of(node metav1.Object) string { return cmp.Or(Marked(node), Last(node)) }
 func IsAnother(node metav1.Object, machine string) bool {
 	owner := Of(node)
 	return owner != "" && owner != machine
+}
+
+// IsNamedAfter reports whether the name and the provider ID of a Node both contain the name of a Machine. If that name
+// is random, no other Machine gets the Node.
+func IsNamedAfter(machine, node, providerID string) bool {
+	return strings.Contains(node, machine) && strings.Contains(providerID, machine)
 }

@@ -15,6 +15,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/nodeowner"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -31,7 +32,7 @@ func Stays(m *clusterv1.Machine) bool { return Is(m) && m.DeletionTimestamp.IsZe
 // contain a name that a MachineSet has made up. A Machine that a user has named may have the name of its host.
 func HasUniqueNode(m *clusterv1.Machine) bool {
 	_, hasRandomName := m.Labels[clusterv1.MachineSetNameLabel]
-	return hasRandomName && strings.Contains(m.Status.NodeRef.Name, m.Name) && strings.Contains(m.Spec.ProviderID, m.Name)
+	return hasRandomName && nodeowner.IsNamedAfter(m.Name, m.Status.NodeRef.Name, m.Spec.ProviderID)
 }
 
 // IsConfigured reports whether a Machine is a worker that stays, and has an RKE2Config of its own.
