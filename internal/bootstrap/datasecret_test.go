@@ -32,7 +32,7 @@ func TestRefusalDoesNotQuoteTheData(t *testing.T) {
 	secret := w.hasData("cp-1")
 	r := &Reconciler{Client: clustertest.QuotingAdmission{Client: api}, APIReader: api}
 	_, saved := r.saveData(w.ctx, w.target("cp-1"), &render.Output{Data: []byte("again")}, nil)
-	for _, err := range []error{saved, r.recordInputs(w.ctx, secret, inputRecord{})} {
+	for _, err := range []error{saved, r.recordInputs(w.ctx, secret, poolRecord{})} {
 		w.Expect(err).To(MatchError(And(ContainSubstring("cp-1: status 403"), Not(ContainSubstring(clustertest.Quote)))))
 	}
 }

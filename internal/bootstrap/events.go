@@ -12,6 +12,11 @@ const (
 	//
 	// Normal event on: RKE2Config.
 	dataRenewedEvent = "BootstrapDataRenewed"
+	// dataKeptEvent reports that Drover has kept the bootstrap data of a MachinePool, and can't tell whether a referenced
+	// object or the control plane has changed since a build before 1.0.0 last read them.
+	//
+	// Normal event on: RKE2Config.
+	dataKeptEvent = "BootstrapDataKept"
 	// withoutEffectEvent names a field that has no effect on this node.
 	//
 	// Warning event on: RKE2Config.

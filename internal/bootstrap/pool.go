@@ -1,7 +1,6 @@
 package bootstrap
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 
@@ -31,7 +30,8 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 	if err != nil {
 		return err
 	}
-	now := newRecord(&in)
+	before = before.migrated(&in)
+	now := newRecord(&in, &out)
 	switch {
 	case current == nil, !recorded && !hasData(t.Config):
 		if err := r.awaitToken(ctx, t); err != nil {
@@ -42,11 +42,11 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 		}
 		r.reportCreated(ctx, t, &in, &out)
 		return nil
-	case recorded && before != now && !sameData(current, &out):
+	case recorded && before.needsNewData(now):
 		if err := r.renew(ctx, t, now, &out); err != nil {
 			return err
 		}
-		changes := before.changes(now)
+		changes := before.changes(now.inputRecord)
 		// Another token changes all digests.
 		if name, _ := r.tokenRotation(ctx, t); name != "" && before.Config != now.Config && before.Others != now.Others {
 			changes = "token (RKE2Rotation " + name + ")"
@@ -56,6 +56,9 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 	case before != now:
 		if err := r.recordInputs(ctx, current, now); err != nil {
 			return err
+		}
+		if before.cannotCompare(now) {
+			r.reportKept(t, current)
 		}
 	}
 	t.setDataSecret(current.Name)
@@ -103,13 +106,8 @@ func (r *Reconciler) currentData(ctx context.Context, t *target) (*corev1.Secret
 	return found, nil
 }
 
-func sameData(secret *corev1.Secret, out *render.Output) bool {
-	return bytes.Equal(secret.Data[bootstrapv1.DataSecretValueKey], out.Data) &&
-		string(secret.Data[bootstrapv1.DataSecretFormatKey]) == string(out.Format)
-}
-
 // renew writes the data into the Secret.
-func (r *Reconciler) renew(ctx context.Context, t *target, made inputRecord, out *render.Output) error {
+func (r *Reconciler) renew(ctx context.Context, t *target, made poolRecord, out *render.Output) error {
 	if err := r.unlock(ctx, t.ClusterKey()); err != nil {
 		return err
 	}
@@ -121,7 +119,7 @@ func (r *Reconciler) renew(ctx context.Context, t *target, made inputRecord, out
 }
 
 // recordInputs updates the recorded inputs of the data, and does not change the data.
-func (r *Reconciler) recordInputs(ctx context.Context, secret *corev1.Secret, made inputRecord) error {
+func (r *Reconciler) recordInputs(ctx context.Context, secret *corev1.Secret, made poolRecord) error {
 	annotate(secret, made.annotation())
 	if err := secretwrite.Update(ctx, r.Client, secret); err != nil {
 		return fmt.Errorf("failed to annotate Secret %s: %w", client.ObjectKeyFromObject(secret), err)
@@ -134,6 +132,13 @@ func (r *Reconciler) reportRenewed(ctx context.Context, t *target, changes strin
 	r.Recorder.Eventf(t.Config, t.Pool, corev1.EventTypeNormal, dataRenewedEvent, "Update because of "+changes,
 		"Renewed the bootstrap data of MachinePool %s: changed %s", t.Pool.Name, changes)
 	r.reportWarnings(t, out)
+}
+
+func (r *Reconciler) reportKept(t *target, data *corev1.Secret) {
+	r.Recorder.Eventf(t.Config, t.Pool, corev1.EventTypeNormal, dataKeptEvent, "Keep",
+		"Kept the bootstrap data of MachinePool %s, which an earlier build has created. "+
+			"If you have changed a referenced object or the control plane during the upgrade of Drover, delete Secret %s to renew the data",
+		t.Pool.Name, data.Name)
 }
 
 // keepAvailable keeps the condition of a pool's existing data true even if the data could not be renewed, because new

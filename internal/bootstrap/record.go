@@ -18,8 +18,16 @@ import (
 	"github.com/drover-project/drover/internal/version"
 )
 
-// inputRecord describes the inputs of a pool's data. The record contains no secrets: the cluster's token is the key of the
-// digests, so that the digested content can't be guessed.
+// poolRecord describes a pool's data. The record contains no secrets: the cluster's token is the key of the digests, so
+// that the digested content can't be guessed.
+type poolRecord struct {
+	inputRecord
+	// Rendered is the digest of what the last manager has rendered from the inputs. The data differ from that if another
+	// release or provider has written them. Builds before 1.0.0 have not recorded this digest.
+	Rendered string `json:"rendered"`
+}
+
+// inputRecord describes the inputs of a pool's data. The same inputs must have the same record in each release.
 type inputRecord struct {
 	Version     string `json:"version"`
 	JoinAddress string `json:"joinAddress"`
@@ -29,7 +37,11 @@ type inputRecord struct {
 	Others string `json:"others"`
 }
 
-func newRecord(in *render.Input) inputRecord {
+func newRecord(in *render.Input, out *render.Output) poolRecord {
+	return poolRecord{inputRecord: inputsOf(in), Rendered: digest(in.Token, out.Data)}
+}
+
+func inputsOf(in *render.Input) inputRecord {
 	others := *in
 	others.Version = version.Version{}
 	others.JoinAddress = ""
@@ -43,19 +55,41 @@ func newRecord(in *render.Input) inputRecord {
 }
 
 // recordOn returns the record of a Secret. The second result is false without a valid record.
-func recordOn(secret *corev1.Secret) (inputRecord, bool) {
-	var found inputRecord
+func recordOn(secret *corev1.Secret) (poolRecord, bool) {
+	var found poolRecord
 	if secret == nil {
 		return found, false
 	}
 	text, ok := secret.Annotations[bootstrapv1.MadeFromAnnotation]
 	if !ok || json.Unmarshal([]byte(text), &found) != nil {
-		return inputRecord{}, false
+		return poolRecord{}, false
 	}
 	return found, true
 }
 
-func (m inputRecord) annotation() map[string]string {
+// migrated returns the record with today's digest of the config, if an earlier build has recorded the same config.
+func (m poolRecord) migrated(in *render.Input) poolRecord {
+	if m.Rendered == "" && m.Config == digest(in.Token, desired.NormalizedConfigWithBrackets(in.Config)) {
+		m.Config = inputsOf(in).Config
+	}
+	return m
+}
+
+// needsNewData reports whether an input has changed with an effect on the data. If only the inputs differ, the change
+// has no effect. If only the rendered data differ, Drover has changed.
+func (m poolRecord) needsNewData(now poolRecord) bool {
+	return m.inputRecord != now.inputRecord && m.Rendered != now.Rendered && !m.cannotCompare(now)
+}
+
+// cannotCompare reports whether a record of a build before 1.0.0 differs only in Others. That proves no change, because
+// these builds have put different fields into the digest.
+func (m poolRecord) cannotCompare(now poolRecord) bool {
+	rest := m.inputRecord
+	rest.Others = now.Others
+	return m.Rendered == "" && m.Others != now.Others && rest == now.inputRecord
+}
+
+func (m poolRecord) annotation() map[string]string {
 	return map[string]string{bootstrapv1.MadeFromAnnotation: string(mustJSON(m))}
 }
 

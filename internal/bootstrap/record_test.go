@@ -15,7 +15,7 @@ func TestRecordOfInput(t *testing.T) {
 	of := func(change func(*render.Input)) inputRecord {
 		in := render.Input{Role: render.Worker, Token: "token", JoinAddress: "a"}
 		change(&in)
-		return newRecord(&in)
+		return inputsOf(&in)
 	}
 	before := of(func(*render.Input) {})
 	defaulted := of(func(in *render.Input) { in.Config.AgentConfig.Format = bootstrapv1.CloudConfig })
@@ -37,7 +37,7 @@ func TestRecordOfInput(t *testing.T) {
 }
 
 func TestRecordOnASecret(t *testing.T) {
-	want := inputRecord{Version: "v1", JoinAddress: "a", Config: "c", Others: "o"}
+	want := poolRecord{inputRecord{Version: "v1", JoinAddress: "a", Config: "c", Others: "o"}, "r"}
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{"kept": "yes"}}}
 	if _, ok := recordOn(secret); ok {
 		t.Error("found a record where there is none")
@@ -47,7 +47,7 @@ func TestRecordOnASecret(t *testing.T) {
 		t.Errorf("%+v, %v; annotations %v", got, ok, secret.Annotations)
 	}
 	secret.Annotations[bootstrapv1.MadeFromAnnotation] = "{"
-	if got, ok := recordOn(secret); ok || got != (inputRecord{}) {
+	if got, ok := recordOn(secret); ok || got != (poolRecord{}) {
 		t.Errorf("%+v, %v from what is no record", got, ok)
 	}
 }

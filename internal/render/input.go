@@ -40,7 +40,8 @@ func (r Role) service() string {
 	return "server"
 }
 
-// Input contains everything that the bootstrap data of one machine depends on.
+// Input contains everything that the bootstrap data of one machine depends on. A MachinePool stores a digest of its JSON,
+// and gets new machines if the digest changes. So a new field, at any depth, needs the option omitzero.
 type Input struct {
 	// Role of the machine.
 	Role Role

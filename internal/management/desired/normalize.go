@@ -70,8 +70,20 @@ func normalized(spec bootstrapv1.RKE2ConfigSpec) bootstrapv1.RKE2ConfigSpec {
 // NormalizedConfig returns a config as normalized JSON. Configs with the same
 // effect have the same result.
 func NormalizedConfig(spec bootstrapv1.RKE2ConfigSpec) []byte {
+	return prunedJSON(normalized(spec))
+}
+
+// NormalizedConfigWithBrackets returns the NormalizedConfig of the two oldest builds,
+// which have kept the brackets of IPv6 addresses in noProxy.
+func NormalizedConfigWithBrackets(spec bootstrapv1.RKE2ConfigSpec) []byte {
+	s := normalized(spec)
+	s.AgentConfig.Proxy = spec.AgentConfig.Proxy
+	return prunedJSON(s)
+}
+
+func prunedJSON(spec bootstrapv1.RKE2ConfigSpec) []byte {
 	var tree any
-	if err := json.Unmarshal(mustJSON(normalized(spec)), &tree); err != nil {
+	if err := json.Unmarshal(mustJSON(spec), &tree); err != nil {
 		panic(fmt.Sprintf("config is not JSON: %v", err))
 	}
 	tree, _ = prune(tree)
