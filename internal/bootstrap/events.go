@@ -12,8 +12,8 @@ const (
 	//
 	// Normal event on: RKE2Config.
 	dataRenewedEvent = "BootstrapDataRenewed"
-	// dataKeptEvent reports that Drover has kept the bootstrap data of a MachinePool, and can't tell whether a referenced
-	// object or the control plane has changed since a build before 1.0.0 last read them.
+	// dataKeptEvent reports that Drover has kept the bootstrap data of a MachinePool after an upgrade from a build before
+	// 1.0.0. The note names the changes that Drover can't detect.
 	//
 	// Normal event on: RKE2Config.
 	dataKeptEvent = "BootstrapDataKept"

@@ -30,7 +30,10 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 	if err != nil {
 		return err
 	}
-	before = before.migrated(&in)
+	isEarly := recorded && before.isEarly()
+	if isEarly {
+		before = before.migrated(&in)
+	}
 	now := newRecord(&in, &out)
 	switch {
 	case current == nil, !recorded && !hasData(t.Config):
@@ -57,7 +60,7 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 		if err := r.recordInputs(ctx, current, now); err != nil {
 			return err
 		}
-		if before.cannotCompare(now) {
+		if isEarly {
 			r.reportKept(t, current)
 		}
 	}
@@ -77,7 +80,7 @@ func (r *Reconciler) holdPool(ctx context.Context, t *target, held *bootstrapdat
 		return held
 	}
 	t.Pool = t.Pool.DeepCopy()
-	t.Pool.Spec.Template.Spec.Version = before.Version
+	t.Pool.Spec.Template.Spec.Version = before.poolVersion()
 	if err := r.reconcilePool(ctx, t); err != nil {
 		return err
 	}
@@ -136,8 +139,8 @@ func (r *Reconciler) reportRenewed(ctx context.Context, t *target, changes strin
 
 func (r *Reconciler) reportKept(t *target, data *corev1.Secret) {
 	r.Recorder.Eventf(t.Config, t.Pool, corev1.EventTypeNormal, dataKeptEvent, "Keep",
-		"Kept the bootstrap data of MachinePool %s, which an earlier build has created. "+
-			"If you have changed a referenced object or the control plane during the upgrade of Drover, delete Secret %s to renew the data",
+		"Kept the bootstrap data of MachinePool %s. If a referenced object, the control plane or an air-gapped pool's version "+
+			"has changed since the previous build of Drover ran, delete Secret %s to renew the data",
 		t.Pool.Name, data.Name)
 }
 

@@ -41,8 +41,13 @@ var storedBy = map[string]stored{
 	},
 }
 
-// withAnotherScript is a record of the present format, from a release with another bootstrap script.
-var withAnotherScript = stored{storedBy["40c0df65"].config, storedBy["40c0df65"].others, "other"}
+// withAnotherScript is a record of the present format, from a release with another bootstrap script. Never change
+// its digests either.
+var withAnotherScript = stored{
+	config:   storedBy["40c0df65"].config,
+	others:   "562706bca5459b72612e31c4e652396c2c7b9e9c9609a5e7321dc59f7622d054",
+	rendered: "other",
+}
 
 const earlierData = "#cloud-config\n# of an earlier release\n"
 
@@ -156,7 +161,7 @@ func TestChangeOfAPoolDuringAnUpgradeOfDrover(t *testing.T) {
 		w := fixedPool(t)
 		w.upgrade(storedBy["40c0df65"], w.changeRegistryPassword)
 		w.Expect(string(w.data().Data["value"])).To(Equal(earlierData))
-		w.tells("BootstrapDataKept", "Kept the bootstrap data of MachinePool pool, which an earlier build has created. "+
-			"If you have changed a referenced object or the control plane during the upgrade of Drover, delete Secret pool to renew the data")
+		w.tells("BootstrapDataKept", "Kept the bootstrap data of MachinePool pool. If a referenced object, the control plane or an "+
+			"air-gapped pool's version has changed since the previous build of Drover ran, delete Secret pool to renew the data")
 	})
 }

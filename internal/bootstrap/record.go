@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
@@ -23,14 +24,16 @@ import (
 type poolRecord struct {
 	inputRecord
 	// Rendered is the digest of what the last manager has rendered from the inputs. The data differ from that if another
-	// release or provider has written them. Builds before 1.0.0 have not recorded this digest.
+	// release or provider has written them.
 	Rendered string `json:"rendered"`
 }
 
 // inputRecord describes the inputs of a pool's data. The same inputs must have the same record in each release.
 type inputRecord struct {
-	Version     string `json:"version"`
-	JoinAddress string `json:"joinAddress"`
+	Version string `json:"version"`
+	// KubernetesVersion is the version of an air-gapped pool that names no release. Version is then that of the servers.
+	KubernetesVersion string `json:"kubernetesVersion,omitzero"`
+	JoinAddress       string `json:"joinAddress"`
 	// Config is the digest of the config's spec. Others is the digest of all other inputs, such as the content of
 	// referenced objects and settings of the control plane.
 	Config string `json:"config"`
@@ -44,13 +47,16 @@ func newRecord(in *render.Input, out *render.Output) poolRecord {
 func inputsOf(in *render.Input) inputRecord {
 	others := *in
 	others.Version = version.Version{}
+	others.KubernetesVersion = ""
 	others.JoinAddress = ""
+	others.Limit.Reason = ""
 	others.Config = bootstrapv1.RKE2ConfigSpec{}
 	return inputRecord{
-		Version:     in.Version.String(),
-		JoinAddress: in.JoinAddress,
-		Config:      digest(in.Token, desired.NormalizedConfig(in.Config)),
-		Others:      digest(in.Token, mustJSON(others)),
+		Version:           in.Version.String(),
+		KubernetesVersion: in.KubernetesVersion,
+		JoinAddress:       in.JoinAddress,
+		Config:            digest(in.Token, desired.NormalizedConfig(in.Config)),
+		Others:            digest(in.Token, mustJSON(others)),
 	}
 }
 
@@ -67,10 +73,16 @@ func recordOn(secret *corev1.Secret) (poolRecord, bool) {
 	return found, true
 }
 
-// migrated returns the record with today's digest of the config, if an earlier build has recorded the same config.
+// isEarly reports whether a build before 1.0.0 has written the record.
+func (m poolRecord) isEarly() bool { return m.Rendered == "" }
+
+// migrated returns the record of an early build in today's form. Each of these builds has put other fields into Others,
+// so a difference there proves no change.
 func (m poolRecord) migrated(in *render.Input) poolRecord {
-	if m.Rendered == "" && m.Config == digest(in.Token, desired.NormalizedConfigWithBrackets(in.Config)) {
-		m.Config = inputsOf(in).Config
+	now := inputsOf(in)
+	m.KubernetesVersion = now.KubernetesVersion
+	if m.Config == now.Config || m.Config == digest(in.Token, desired.NormalizedConfigWithBrackets(in.Config)) {
+		m.Config, m.Others = now.Config, now.Others
 	}
 	return m
 }
@@ -78,26 +90,24 @@ func (m poolRecord) migrated(in *render.Input) poolRecord {
 // needsNewData reports whether an input has changed with an effect on the data. If only the inputs differ, the change
 // has no effect. If only the rendered data differ, Drover has changed.
 func (m poolRecord) needsNewData(now poolRecord) bool {
-	return m.inputRecord != now.inputRecord && m.Rendered != now.Rendered && !m.cannotCompare(now)
-}
-
-// cannotCompare reports whether a record of a build before 1.0.0 differs only in Others. That proves no change, because
-// these builds have put different fields into the digest.
-func (m poolRecord) cannotCompare(now poolRecord) bool {
-	rest := m.inputRecord
-	rest.Others = now.Others
-	return m.Rendered == "" && m.Others != now.Others && rest == now.inputRecord
+	return m.inputRecord != now.inputRecord && m.Rendered != now.Rendered
 }
 
 func (m poolRecord) annotation() map[string]string {
 	return map[string]string{bootstrapv1.MadeFromAnnotation: string(mustJSON(m))}
 }
 
+// poolVersion returns the version as the MachinePool has named it.
+func (m inputRecord) poolVersion() string { return cmp.Or(m.KubernetesVersion, m.Version) }
+
 // changes describes the differences to another record.
 func (m inputRecord) changes(now inputRecord) string {
 	var out []string
-	if m.Version != now.Version {
-		out = append(out, fmt.Sprintf("version (%s, previously %s)", now.Version, m.Version))
+	switch {
+	case m.poolVersion() != now.poolVersion():
+		out = append(out, fmt.Sprintf("version (%s, previously %s)", now.poolVersion(), m.poolVersion()))
+	case m.Version != now.Version:
+		out = append(out, fmt.Sprintf("version of the control plane (%s, previously %s)", now.Version, m.Version))
 	}
 	if m.Config != now.Config {
 		out = append(out, "configuration")

@@ -65,3 +65,24 @@ func (c *countedLists) List(ctx context.Context, list client.ObjectList, opts ..
 	c.lists++
 	return c.Reader.List(ctx, list, opts...)
 }
+
+// The image of an air-gapped pool has some release of the pool's version of Kubernetes.
+func TestHeldPoolKeepsItsVersionOfKubernetes(t *testing.T) {
+	w := running(t)
+	w.server("first", nil)
+	setVersion := func(version string) func(*clusterv1.MachinePool) {
+		return func(p *clusterv1.MachinePool) { p.Spec.Template.Spec.Version = version }
+	}
+	w.pool(setVersion("v1.36.2"), func(c *bootstrapv1.RKE2Config) { c.Spec.AgentConfig.AirGapped = true })
+	before := w.hasData("pool")
+
+	w.updatePool(setVersion("v1.37.0"))
+	w.eventually(func(g Gomega) {
+		g.Expect(conditions.GetMessage(w.config("pool"), bootstrapv1.ReadyCondition)).To(ContainSubstring("version v1.37.0 is newer"))
+	})
+	w.Expect(w.data().ResourceVersion).To(Equal(before.ResourceVersion))
+
+	w.updatePool(setVersion("v1.36.3"))
+	w.renewed("_b_also='v1.36.3'")
+	w.tells("BootstrapDataRenewed", "Renewed the bootstrap data of MachinePool pool: changed version (v1.36.3, previously v1.36.2)")
+}
