@@ -30,11 +30,11 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 	if err != nil {
 		return err
 	}
+	now := newRecord(&in, &out)
 	isEarly := recorded && before.isEarly()
 	if isEarly {
-		before = before.migrated(&in)
+		before = before.migrated(&in, now.inputRecord)
 	}
-	now := newRecord(&in, &out)
 	switch {
 	case current == nil, !recorded && !hasData(t.Config):
 		if err := r.awaitToken(ctx, t); err != nil {

@@ -78,8 +78,7 @@ func (m poolRecord) isEarly() bool { return m.Rendered == "" }
 
 // migrated returns the record of an early build in today's form. Each of these builds has put other fields into Others,
 // so a difference there proves no change.
-func (m poolRecord) migrated(in *render.Input) poolRecord {
-	now := inputsOf(in)
+func (m poolRecord) migrated(in *render.Input, now inputRecord) poolRecord {
 	m.KubernetesVersion = now.KubernetesVersion
 	if m.Config == now.Config || m.Config == digest(in.Token, desired.NormalizedConfigWithBrackets(in.Config)) {
 		m.Config, m.Others = now.Config, now.Others

@@ -66,6 +66,10 @@ func TestRecordTellsWhatChanged(t *testing.T) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
+	airGapped := inputRecord{Version: "v1+r1", KubernetesVersion: "v1"}
+	if got := airGapped.changes(inputRecord{Version: "v1+r2", KubernetesVersion: "v1"}); got != "version of the control plane (v1+r2, previously v1+r1)" {
+		t.Errorf("%q for an air-gapped pool whose servers have another release", got)
+	}
 	if got := before.changes(inputRecord{Version: "v2", Config: "d", JoinAddress: "a"}); !strings.Contains(got, ", configuration") {
 		t.Errorf("not all that changed: %q", got)
 	}
