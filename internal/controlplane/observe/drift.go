@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/url"
 
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
@@ -20,7 +22,26 @@ func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
 		m.Drift = workload.TwinOf(s.Machines[m.Name], w.nodes)
 		apiServer := m.Components[workload.APIServer]
 		if member, listed := observed.MemberOf(m.Name); listed && !apiServer.Value {
-			comparePeerURLs(s, m, member.PeerURLs)
+			m.Drift.PreviousAddress, m.Drift.Address = changeOfAddress(s.Machines[m.Name], member.PeerURLs)
+		}
+	}
+}
+
+// failMovedMembers takes back the response of each member whose host has another address, also if its Machine is being
+// deleted. Such a member follows the leader, but its peers can't dial it. So etcd counts it as down, and refuses a
+// replacement (etcd-io/etcd: etcdserver, mayAddMember). The host gets no API server. So if the kubelet reports, or has
+// yet to register, the provider may only have left out a network.
+func failMovedMembers(s *scope.Scope, observed *model.Observation) {
+	for i := range observed.Etcd.Members.Value {
+		member := &observed.Etcd.Members.Value[i]
+		m, _ := observed.MachineByName(member.Machine)
+		kubeletHasStopped := m.NodeName != "" && m.KubeletReports().IsNo()
+		if !kubeletHasStopped || !member.Responds().IsYes() {
+			continue
+		}
+		if previous, _ := changeOfAddress(s.Machines[m.Name], member.PeerURLs); previous != "" {
+			member.Answers.Value = false
+			member.Answers.Reason = "its peers dial the previous address " + previous
 		}
 	}
 }
@@ -42,22 +63,24 @@ func findMovedSurvivors(ctx context.Context, s *scope.Scope, survivors connect.S
 	for _, survivor := range survivors.Members {
 		for i := range observed.Machines {
 			if m := &observed.Machines[i]; m.NodeName == survivor.Node && !m.Deleting && !m.Components[workload.APIServer].Value {
-				comparePeerURLs(s, m, peerURLs[survivor.ID])
+				m.Drift.PreviousAddress, m.Drift.Address = changeOfAddress(s.Machines[m.Name], peerURLs[survivor.ID])
 			}
 		}
 	}
 }
 
-// comparePeerURLs records that a Machine lacks the address of its member. RKE2 gives a member one URL.
-func comparePeerURLs(s *scope.Scope, m *model.Machine, peerURLs []string) {
+// changeOfAddress returns the address of a member and the one that its Machine has instead. Both are empty unless they
+// differ. RKE2 gives a member one URL.
+func changeOfAddress(m *clusterv1.Machine, peerURLs []string) (previous, address string) {
 	if len(peerURLs) != 1 {
-		return
+		return "", ""
 	}
 	peer, err := url.Parse(peerURLs[0])
 	if err != nil {
-		return
+		return "", ""
 	}
-	if other := workload.OtherAddress(s.Machines[m.Name], peer.Hostname()); other != "" {
-		m.Drift.PreviousAddress, m.Drift.Address = peer.Hostname(), other
+	if address = workload.OtherAddress(m, peer.Hostname()); address == "" {
+		return "", ""
 	}
+	return peer.Hostname(), address
 }

@@ -1,0 +1,67 @@
+package observe_test
+
+import (
+	"net/url"
+	"testing"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/quorum"
+	"github.com/drover-project/drover/test/support/clustertest"
+)
+
+// peerAddress returns the address at which the other members dial the member of a Machine.
+func peerAddress(t *testing.T, w *clustertest.World, machine string) string {
+	t.Helper()
+	observed := look(t, w, observer(w, &network{}))
+	member, _ := observed.MemberOf(machine)
+	peer, err := url.Parse(member.PeerURLs[0])
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	return peer.Hostname()
+}
+
+func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
+	for name, c := range map[string]struct {
+		kubelet                     corev1.ConditionStatus
+		keepsAddress, deleted, down bool
+	}{
+		"another address":                   {kubelet: corev1.ConditionUnknown, down: true},
+		"the Machine is being deleted":      {kubelet: corev1.ConditionUnknown, deleted: true, down: true},
+		"only the kubelet has stopped":      {kubelet: corev1.ConditionUnknown, keepsAddress: true},
+		"the provider leaves out a network": {kubelet: corev1.ConditionFalse},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := NewWithT(t)
+			w := clustertest.New(t, 3)
+			w.AddServer(0)
+			w.AddServer(1)
+			m := w.AddServer(2)
+			previous := peerAddress(t, w, m.Name)
+			m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: "192.0.2.7"}}
+			if c.keepsAddress {
+				m.Status.Addresses = append(m.Status.Addresses, clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: previous})
+			}
+			g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
+			if c.deleted {
+				g.Expect(w.Management.Delete(t.Context(), m)).To(Succeed())
+			}
+			node := &corev1.Node{}
+			g.Expect(w.Workload.Get(t.Context(), client.ObjectKey{Name: "n2"}, node)).To(Succeed())
+			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: c.kubelet}}
+			g.Expect(w.Workload.Status().Update(t.Context(), node)).To(Succeed())
+
+			observed := look(t, w, observer(w, &network{}))
+
+			member, _ := observed.MemberOf(m.Name)
+			g.Expect(member.Responds().IsNo()).To(Equal(c.down))
+			g.Expect(quorum.Join(observed.Etcd.Members.Value).OK).To(Equal(!c.down), "a server can join")
+			if c.down {
+				reason, _ := member.UnhealthyReason()
+				g.Expect(reason).To(Equal("does not respond: its peers dial the previous address " + previous))
+			}
+		})
+	}
+}
