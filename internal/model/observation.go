@@ -224,8 +224,8 @@ type Member struct {
 	Path Path `json:"path,omitzero"`
 	// Leader is true when all members that respond name this member.
 	Leader bool `json:"leader,omitzero"`
-	// Answers is whether the member itself responded to a status call, with a leader and
-	// on a host that its peers can dial. Unknown when there was no path to the member.
+	// Answers is whether the member itself responded to a status call. Unknown when
+	// there was no path to the member, for Drover or for its peers.
 	Answers Fact[bool] `json:"answers"`
 	// SilentFor is how long Drover has found no path to the member without interruption, by Drover's own clock.
 	SilentFor time.Duration `json:"silentForNanoseconds,omitzero"`

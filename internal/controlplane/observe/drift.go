@@ -27,11 +27,11 @@ func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
 	}
 }
 
-// failMovedMembers takes back the response of each member whose host has another address, also if its Machine is being
-// deleted. Such a member follows the leader, but its peers can't dial it. So etcd counts it as down, and refuses a
-// replacement (etcd-io/etcd: etcdserver, mayAddMember). The host gets no API server. So if the kubelet reports, or has
-// yet to register, the provider may only have left out a network.
-func failMovedMembers(s *scope.Scope, observed *model.Observation) {
+// findMovedMembers makes each member unreachable whose host has another address, also if its Machine is being deleted.
+// Such a member may respond and vote, but its peers can't dial it. So etcd counts it as down, and refuses a replacement
+// (etcd-io/etcd: etcdserver, mayAddMember). The host gets no API server. So if the kubelet reports, or has yet to
+// register, the provider may only have left out a network.
+func findMovedMembers(s *scope.Scope, observed *model.Observation) {
 	for i := range observed.Etcd.Members.Value {
 		member := &observed.Etcd.Members.Value[i]
 		m, _ := observed.MachineByName(member.Machine)
@@ -40,8 +40,8 @@ func failMovedMembers(s *scope.Scope, observed *model.Observation) {
 			continue
 		}
 		if previous, _ := changeOfAddress(s.Machines[m.Name], member.PeerURLs); previous != "" {
-			member.Answers.Value = false
-			member.Answers.Reason = "its peers dial the previous address " + previous
+			member.Answers = model.Unknown[bool]("its peers dial the previous address "+previous, member.Answers.At)
+			member.Path = ""
 		}
 	}
 }

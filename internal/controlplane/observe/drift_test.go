@@ -56,11 +56,11 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 			observed := look(t, w, observer(w, &network{}))
 
 			member, _ := observed.MemberOf(m.Name)
-			g.Expect(member.Responds().IsNo()).To(Equal(c.down))
+			g.Expect(member.Responds().IsUnread()).To(Equal(c.down))
 			g.Expect(quorum.Join(observed.Etcd.Members.Value).OK).To(Equal(!c.down), "a server can join")
 			if c.down {
 				reason, _ := member.UnhealthyReason()
-				g.Expect(reason).To(Equal("does not respond: its peers dial the previous address " + previous))
+				g.Expect(reason).To(Equal("is unreachable: its peers dial the previous address " + previous))
 			}
 		})
 	}

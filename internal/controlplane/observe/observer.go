@@ -122,7 +122,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.ControlPlane.NetworkOptional = networkOptional(s, w)
 	observed.Etcd = o.etcd(ctx, s, w)
 	o.matchNodes(ctx, s, w, &observed)
-	failMovedMembers(s, &observed)
+	findMovedMembers(s, &observed)
 	observed.Backup = o.backup(ctx, s, w)
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
 	o.addAccess(ctx, s, w, &observed)

@@ -15,7 +15,7 @@ const (
 	// KubeletFailure: a kubelet fails for good while its host runs.
 	KubeletFailure
 	// EtcdFailure: the data of an etcd member are damaged, and etcd does not
-	// start again. A host with another address has the same signs.
+	// start again.
 	EtcdFailure
 	// NodeDelete: a user deletes a Node while its server runs.
 	NodeDelete
