@@ -79,7 +79,8 @@ func changeOfAddress(m *clusterv1.Machine, peerURLs []string) (previous, address
 	if err != nil {
 		return "", ""
 	}
-	if address = workload.OtherAddress(m, peer.Hostname()); address == "" {
+	address = workload.OtherAddress(m, peer.Hostname())
+	if address == "" {
 		return "", ""
 	}
 	return peer.Hostname(), address
