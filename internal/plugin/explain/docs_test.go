@@ -93,8 +93,8 @@ var (
 	joined = regexp.MustCompile(`"\s*\+\s*"`)
 	// notAMessage matches commands, flags, and a YAML key with its value.
 	notAMessage = regexp.MustCompile(`^(kubectl|clusterctl|helm|make|drover|systemctl|journalctl|etcdctl|rke2|age|sh|printf) |^-|^\S+: \S+$|^CRON_TZ=|^GET /`)
-	// ofOthers matches the messages of RKE2 and Cluster API.
-	ofOthers = regexp.MustCompile(`^(x509: |Node password rejected|Waiting to retrieve etcd|Ignoring s3 configuration|failer to determine|encryption-config.json … newer than datastore)`)
+	// ofOthers matches the messages of RKE2, etcd and Cluster API.
+	ofOthers = regexp.MustCompile(`^(x509: |etcdserver: unhealthy cluster|Node password rejected|Waiting to retrieve etcd|Ignoring s3 configuration|failer to determine|encryption-config.json … newer than datastore)`)
 )
 
 // Operators find a page by its messages. Code with a space is a message, and an ellipsis stands for names and numbers.
