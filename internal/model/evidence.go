@@ -79,10 +79,18 @@ func (s *Observation) HasFailed(m *Machine) (evidence string, failed bool) {
 	case (m.MemberForgotten || m.MayBeDownForRestart()) && !m.Deleting:
 		return "", false
 	case m.replacementIsRequested() && m.UnreachableFor >= FailureAfter:
-		return "neither its Node nor its etcd member has responded for " + m.UnreachableFor.Truncate(time.Minute).String(), true
+		return m.Silence(m.UnreachableFor.Truncate(time.Minute)), true
 	default:
 		return "", false
 	}
+}
+
+// Silence says why a server counts as unreachable for a duration.
+func (m *Machine) Silence(d time.Duration) string {
+	if m.Drift.Address != "" {
+		return "its host has another address, and its Node and its etcd member have been unreachable for " + d.String()
+	}
+	return "neither its Node nor its etcd member has responded for " + d.String()
 }
 
 func (m *Machine) replacementIsRequested() bool {

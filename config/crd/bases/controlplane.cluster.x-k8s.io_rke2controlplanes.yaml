@@ -956,8 +956,8 @@ spec:
                     description: |-
                       unreachableSeconds is how long a server may be unreachable before Drover replaces the server without a request
                       from a MachineHealthCheck, in seconds. A server is unreachable while its kubelet does not report to the workload
-                      cluster and its etcd member does not respond. If not set, Drover never replaces a server only because the server
-                      is unreachable. At least 600.
+                      cluster and its etcd member does not respond, or is no longer at the address that its peers dial. If not set,
+                      Drover never replaces a server only because the server is unreachable. At least 600.
                     format: int32
                     minimum: 600
                     type: integer
@@ -3716,8 +3716,8 @@ spec:
                     description: |-
                       unreachableSeconds is how long a server may be unreachable before Drover replaces the server without a request
                       from a MachineHealthCheck, in seconds. A server is unreachable while its kubelet does not report to the workload
-                      cluster and its etcd member does not respond. If not set, Drover never replaces a server only because the server
-                      is unreachable. At least 600.
+                      cluster and its etcd member does not respond, or is no longer at the address that its peers dial. If not set,
+                      Drover never replaces a server only because the server is unreachable. At least 600.
                     format: int32
                     minimum: 600
                     type: integer

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"net/url"
+	"slices"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -16,33 +17,32 @@ import (
 func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
 	for i := range observed.Machines {
 		m := &observed.Machines[i]
-		if m.Deleting || m.NodeName == "" {
+		if m.NodeName == "" {
 			continue
 		}
-		m.Drift = workload.TwinOf(s.Machines[m.Name], w.nodes)
-		apiServer := m.Components[workload.APIServer]
-		if member, listed := observed.MemberOf(m.Name); listed && !apiServer.Value {
-			m.Drift.PreviousAddress, m.Drift.Address = changeOfAddress(s.Machines[m.Name], member.PeerURLs)
+		if !m.Deleting {
+			m.Drift = workload.TwinOf(s.Machines[m.Name], w.nodes)
+		}
+		// A host with another address gets no API server. So if the kubelet reports, the provider has only left out a network.
+		if m.KubeletReports().IsNo() {
+			findMovedMember(s.Machines[m.Name], &m.Drift, observed.Etcd.Members.Value)
 		}
 	}
 }
 
-// findMovedMembers makes each member unreachable whose host has another address, also if its Machine is being deleted.
-// Such a member may respond and vote, but its peers can't dial it. So etcd counts it as down, and refuses a replacement
-// (etcd-io/etcd: etcdserver, mayAddMember). The host gets no API server. So if the kubelet reports, or has yet to
-// register, the provider may only have left out a network.
-func findMovedMembers(s *scope.Scope, observed *model.Observation) {
-	for i := range observed.Etcd.Members.Value {
-		member := &observed.Etcd.Members.Value[i]
-		m, _ := observed.MachineByName(member.Machine)
-		kubeletHasStopped := m.NodeName != "" && m.KubeletReports().IsNo()
-		if !kubeletHasStopped || !member.Responds().IsYes() {
-			continue
-		}
-		if previous, _ := changeOfAddress(s.Machines[m.Name], member.PeerURLs); previous != "" {
-			member.Answers = model.Unknown[bool]("its peers dial the previous address "+previous, member.Answers.At)
-			member.Path = ""
-		}
+// findMovedMember makes the member of a Machine unreachable if its host has another address. Such a member may respond
+// and vote, but its peers can't dial it. So etcd counts it as down, and refuses a replacement (etcd-io/etcd: etcdserver,
+// mayAddMember).
+func findMovedMember(m *clusterv1.Machine, drift *model.Drift, members []model.Member) {
+	i := slices.IndexFunc(members, func(member model.Member) bool { return member.Machine == m.Name })
+	if i < 0 {
+		return
+	}
+	member := &members[i]
+	drift.PreviousAddress, drift.Address = changeOfAddress(m, member.PeerURLs)
+	if drift.Address != "" && member.Responds().IsYes() {
+		member.Answers = model.Unknown[bool]("its peers dial the previous address "+drift.PreviousAddress, member.Answers.At)
+		member.Path = ""
 	}
 }
 
@@ -62,7 +62,7 @@ func findMovedSurvivors(ctx context.Context, s *scope.Scope, survivors connect.S
 	}
 	for _, survivor := range survivors.Members {
 		for i := range observed.Machines {
-			if m := &observed.Machines[i]; m.NodeName == survivor.Node && !m.Deleting && !m.Components[workload.APIServer].Value {
+			if m := &observed.Machines[i]; m.NodeName == survivor.Node && !m.Components[workload.APIServer].Value {
 				m.Drift.PreviousAddress, m.Drift.Address = changeOfAddress(s.Machines[m.Name], peerURLs[survivor.ID])
 			}
 		}

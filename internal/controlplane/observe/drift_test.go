@@ -3,6 +3,7 @@ package observe_test
 import (
 	"net/url"
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
@@ -55,13 +56,32 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 
 			observed := look(t, w, observer(w, &network{}))
 
-			member, _ := observed.MemberOf(m.Name)
+			member, listed := observed.MemberOf(m.Name)
+			g.Expect(listed).To(BeTrue())
 			g.Expect(member.Responds().IsUnread()).To(Equal(c.down))
+			server, _ := observed.MachineByName(m.Name)
+			g.Expect(server.Drift.Disrupts()).To(Equal(c.down), "the report agrees")
 			g.Expect(quorum.Join(observed.Etcd.Members.Value).OK).To(Equal(!c.down), "a server can join")
 			if c.down {
 				reason, _ := member.UnhealthyReason()
 				g.Expect(reason).To(Equal("is unreachable: its peers dial the previous address " + previous))
+				g.Expect(server.Silence(time.Hour)).To(Equal("its host has another address, and its Node and its etcd member have been unreachable for 1h0m0s"))
 			}
 		})
 	}
+}
+
+// Before a kubelet has registered, its silence does not show that the host lacks an API server.
+func TestServerWithoutANodeHasNotMoved(t *testing.T) {
+	g, w := NewWithT(t), withDeletedVoter(t)
+	m := w.Scope().Machines["m1"]
+	m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: "192.0.2.7"}}
+	g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
+
+	observed := look(t, w, observer(w, &network{}))
+
+	_, listed := observed.MemberOf(m.Name)
+	g.Expect(listed).To(BeTrue())
+	server, _ := observed.MachineByName(m.Name)
+	g.Expect(server.Drift).To(BeZero())
 }

@@ -85,7 +85,7 @@ func (o *Observer) durations(s *scope.Scope, observed *model.Observation, health
 		if limit := observed.ControlPlane.Remediation.UnreachableLimit; m.Unhealthy == nil && limit > 0 && m.UnreachableFor >= limit {
 			m.Unhealthy = &model.RemediationRequest{
 				Since: observed.Now.Add(-m.UnreachableFor), ByDrover: true,
-				Why: fmt.Sprintf("neither its Node nor its etcd member has responded for %s (spec.remediation.unreachableSeconds)", limit),
+				Why: m.Silence(limit) + " (spec.remediation.unreachableSeconds)",
 			}
 		}
 	}

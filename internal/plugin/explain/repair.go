@@ -97,6 +97,7 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	// A worker does not learn an address that a server gets while no server responds.
 	workers := RepairStep{Text: "give each worker that joined at " + m.Drift.PreviousAddress + " the server https://" + inURL(m.Drift.Address) +
 		":9345 (" + model.Manual + "operate/registration.md#a-worker-does-not-come-back)"}
+	canLeave := s.Etcd.Members.Known && quorum.AfterRemoval(s.Etcd.Members.Value, member.ID).OK
 	switch {
 	case strings.HasPrefix(s.Cluster.Endpoint, inURL(m.Drift.PreviousAddress)+":"):
 		return []RepairStep{back, {Text: "there is no other way, because that address is the control-plane endpoint"}}
@@ -105,7 +106,9 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 			"otherwise, keep the Machine, and move etcd with its data to the new address: " + onHost,
 			"systemctl stop rke2-server && { umask 022; rke2 server --cluster-reset --server=; systemctl start rke2-server; }",
 		}, workers}
-	case s.Etcd.Members.Known && quorum.AfterRemoval(s.Etcd.Members.Value, member.ID).OK:
+	case canLeave && m.Deleting:
+		return []RepairStep{{Text: "wait: the other servers have the data, and Drover removes the server like one whose host has failed"}}
+	case canLeave:
 		return []RepairStep{back, {Text: "otherwise, delete Machine " + m.Name + ": the other servers have the data, and Drover replaces the server"}}
 	default:
 		return []RepairStep{back, {Text: "otherwise, keep all Machines, and reset etcd by hand (" + model.Manual + "operate/quorum-lost.md#3-reset-etcd-by-hand)"}}

@@ -42,7 +42,13 @@ func TestWaysOut(t *testing.T) {
 		"an IPv6 endpoint": {
 			1, func(in *Input) { drifts(movedV6)(in); in.Observation.Cluster.Endpoint = "[fd00::1]:6443" }, "is the control-plane endpoint", "cluster-reset",
 		},
-		"one of three":   {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
+		"one of three": {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
+		"it is being deleted": {
+			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true }, "wait: the other servers have the data", "delete Machine cp-a",
+		},
+		"it is being deleted without quorum": {
+			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true; in.disconnect() }, "reset etcd by hand", "wait: the other servers",
+		},
 		"no quorum":      {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "reset etcd by hand", "delete Machine cp-a"},
 		"a full etcd":    {3, full(2 << 30), "add quota-backend-bytes=4294967296 to spec", "delete its Machine"},
 		"a raised quota": {3, full(8 << 30), "etcd-arg+: [quota-backend-bytes=8589934592]", "to spec"},
