@@ -2,6 +2,7 @@ package inplace
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,14 +26,14 @@ func playAirGap(ctx context.Context, r *harness.Run) {
 	c := changes.StartInPlace(ctx, r, harness.Spec{
 		Name: "gap", Servers: 1, MaxSurge: 1, DrainSeconds: 60, InPlace: changes.RequireInPlace, Mirror: "https://mirror.lab/rke2", Commands: image,
 	}, 0)
+	host := harness.Must(c.Servers(ctx))[0].Spec.InfrastructureRef.Name
+	wanted := successors(imageArchives(ctx, r, host), harness.VersionNew)
 	state := changes.HostState{Version: harness.VersionNew}
 	r.Note("setting version %s", state.Version)
 	c.PatchPlane(ctx, state.Spec())
 	r.Figure(timeline.Took("upgrade from the mirror", c.Reach(ctx, state)))
-	host := harness.Must(c.Servers(ctx))[0].Spec.InfrastructureRef.Name
-	archives := strings.Fields(harness.Must(r.Script(ctx, host, "ls /var/lib/rancher/rke2/agent/images | grep rke2-")))
-	onlyNew := len(archives) == 1 && strings.Contains(archives[0], harness.VersionNew)
-	r.Check("image archives", "only that of the new release is left", onlyNew, "%s", strings.Join(archives, ", "))
+	archives := imageArchives(ctx, r, host)
+	r.Check("image archives", "each has given way to that of the new release", slices.Equal(archives, wanted), "%v, wanted %v", archives, wanted)
 	c.CheckNothingLeft(ctx)
 	c.CheckPods(ctx)
 
@@ -44,4 +45,22 @@ func playAirGap(ctx context.Context, r *harness.Run) {
 	r.Figure(timeline.Took("replacement", time.Since(began)))
 	c.CheckReplaced(1)
 	c.End(ctx, "An upgrade and a replacement in an air gap")
+}
+
+// imageArchives lists RKE2's archives on a host, which has at least one. A brought release may also have that of a network plugin.
+func imageArchives(ctx context.Context, r *harness.Run, host string) []string {
+	names := strings.Fields(harness.Must(r.Script(ctx, host, "ls /var/lib/rancher/rke2/agent/images | grep rke2-")))
+	slices.Sort(names)
+	return names
+}
+
+// successors returns the names that archives have after an upgrade to a version.
+func successors(archives []string, version string) []string {
+	var names []string
+	for _, archive := range archives {
+		_, rest, _ := strings.Cut(archive, "rke2-images")
+		names = append(names, "drover-"+version+"-rke2-images"+rest)
+	}
+	slices.Sort(names)
+	return names
 }
