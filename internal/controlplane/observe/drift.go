@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"net/url"
-	"slices"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -23,25 +22,33 @@ func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
 		if !m.Deleting {
 			m.Drift = workload.TwinOf(s.Machines[m.Name], w.nodes)
 		}
-		// A host with another address gets no API server. So if the kubelet reports, the provider has only left out a network.
-		if m.KubeletReports().IsNo() {
-			findMovedMember(s.Machines[m.Name], &m.Drift, observed.Etcd.Members.Value)
+		for j := range observed.Etcd.Members.Value {
+			if member := &observed.Etcd.Members.Value[j]; member.Machine == m.Name && mayHaveMoved(m, member) {
+				findMovedMember(s.Machines[m.Name], &m.Drift, member)
+			}
 		}
 	}
+}
+
+// mayHaveMoved reports whether the kubelet of a server gives no sign of life. A host with another address gets no API
+// server, so beside a working kubelet, the provider has only left out a network. The Node alone does not show that: it
+// stays Ready for almost a minute, and a host may boot faster.
+func mayHaveMoved(m *model.Machine, member *model.Member) bool {
+	respondsPastKubelet := member.Path == model.ClientPort
+	return m.KubeletReports().IsNo() || respondsPastKubelet
 }
 
 // findMovedMember makes the member of a Machine unreachable if its host has another address. Such a member may respond
 // and vote, but its peers can't dial it. So etcd counts it as down, and refuses a replacement (etcd-io/etcd: etcdserver,
 // mayAddMember).
-func findMovedMember(m *clusterv1.Machine, drift *model.Drift, members []model.Member) {
-	i := slices.IndexFunc(members, func(member model.Member) bool { return member.Machine == m.Name })
-	if i < 0 {
+func findMovedMember(m *clusterv1.Machine, drift *model.Drift, member *model.Member) {
+	previous, address := changeOfAddress(m, member.PeerURLs)
+	if address == "" {
 		return
 	}
-	member := &members[i]
-	drift.PreviousAddress, drift.Address = changeOfAddress(m, member.PeerURLs)
-	if drift.Address != "" && member.Responds().IsYes() {
-		member.Answers = model.Unknown[bool]("its peers dial the previous address "+drift.PreviousAddress, member.Answers.At)
+	drift.PreviousAddress, drift.Address = previous, address
+	if member.Responds().IsYes() {
+		member.Answers = model.Unknown[bool]("its peers dial the previous address "+previous, member.Answers.At)
 		member.Path = ""
 	}
 }

@@ -10,14 +10,15 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/controlplane/observe"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
 	"github.com/drover-project/drover/test/support/clustertest"
 )
 
 // peerAddress returns the address at which the other members dial the member of a Machine.
-func peerAddress(t *testing.T, w *clustertest.World, machine string) string {
+func peerAddress(t *testing.T, observed model.Observation, machine string) string {
 	t.Helper()
-	observed := look(t, w, observer(w, &network{}))
 	member, _ := observed.MemberOf(machine)
 	peer, err := url.Parse(member.PeerURLs[0])
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
@@ -28,11 +29,14 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 	for name, c := range map[string]struct {
 		kubelet                     corev1.ConditionStatus
 		keepsAddress, deleted, down bool
+		direct                      bool
 	}{
 		"another address":                   {kubelet: corev1.ConditionUnknown, down: true},
 		"the Machine is being deleted":      {kubelet: corev1.ConditionUnknown, deleted: true, down: true},
 		"only the kubelet has stopped":      {kubelet: corev1.ConditionUnknown, keepsAddress: true},
 		"the provider leaves out a network": {kubelet: corev1.ConditionFalse},
+		"the Node is still Ready":           {kubelet: corev1.ConditionTrue, direct: true, down: true},
+		"port 2379 is faster":               {kubelet: corev1.ConditionTrue, direct: true, keepsAddress: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
@@ -40,7 +44,12 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 			w.AddServer(0)
 			w.AddServer(1)
 			m := w.AddServer(2)
-			previous := peerAddress(t, w, m.Name)
+			connector := w.Connector()
+			if c.direct {
+				connector.Routes[0].Path = model.ClientPort
+			}
+			o := observe.New(observe.Options{Client: w.Management, Live: w.Management, Connector: connector, Dial: (&network{}).dial})
+			previous := peerAddress(t, look(t, w, o), m.Name)
 			m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: "192.0.2.7"}}
 			if c.keepsAddress {
 				m.Status.Addresses = append(m.Status.Addresses, clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: previous})
@@ -54,7 +63,7 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: c.kubelet}}
 			g.Expect(w.Workload.Status().Update(t.Context(), node)).To(Succeed())
 
-			observed := look(t, w, observer(w, &network{}))
+			observed := look(t, w, o)
 
 			member, listed := observed.MemberOf(m.Name)
 			g.Expect(listed).To(BeTrue())

@@ -36,12 +36,35 @@ func (u *Upkeep) nodeAddresses(ctx context.Context, s *scope.Scope) error {
 		if len(own) == 0 {
 			return nil
 		}
-		if err := u.recordAddresses(ctx, m, address.Record(m, own)); err != nil {
+		record := address.Record(m, own)
+		if addsAddress(m, record, own) && !u.servesAPI(ctx, s, m) {
+			return nil
+		}
+		if err := u.recordAddresses(ctx, m, record); err != nil {
 			return err
 		}
 		u.addressReads.set(m.UID, now, now.Add(addressInterval))
 		return nil
 	})
+}
+
+// addsAddress reports whether a record gives a Machine an address that it does not have yet. Either the provider leaves
+// out a network, or the host has moved and its Node is not up to date. Then the record would hide the move for good.
+func addsAddress(m *clusterv1.Machine, record string, own []clusterv1.MachineAddress) bool {
+	if record == "" || record == m.Annotations[address.NodeAddressesAnnotation] {
+		return false
+	}
+	hosts := address.Hosts(own, clusterv1.MachineInternalIP, clusterv1.MachineExternalIP)
+	return slices.ContainsFunc(hosts, func(host string) bool { return !address.Belongs(host, m) })
+}
+
+// servesAPI reports whether the API server on a host responds now. A server with another address starts none.
+func (u *Upkeep) servesAPI(ctx context.Context, s *scope.Scope, m *clusterv1.Machine) bool {
+	if u.Servers == nil {
+		return false
+	}
+	_, err := u.Servers.APIServerExpiry(ctx, s, m.Status.NodeRef.Name)
+	return err == nil
 }
 
 // addressesOfNode returns nothing for a Node that can't be read, or that still waits for its cloud controller. Neither
@@ -53,7 +76,7 @@ func addressesOfNode(ctx context.Context, c client.Reader, name string) []cluste
 	if c.Get(ctx, client.ObjectKey{Name: name}, node) != nil {
 		return nil
 	}
-	// The addresses of such a Node are old, and a record of them would hide that the host has another address.
+	// The addresses of such a Node may be old, and each question to its host would wait for a timeout.
 	if slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionUnknown
 	}) {

@@ -1,6 +1,8 @@
 package upkeep
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -20,7 +22,7 @@ func TestAddressOfTheNodeIsRecorded(t *testing.T) {
 	w.AddServer(1)
 	writes := 0
 	w.Calls = func(string, client.Object) error { writes++; return nil }
-	u := &Upkeep{Client: w.Management, Nodes: oneCluster{w.Workload}, Now: time.Now}
+	u := &Upkeep{Client: w.Management, Nodes: oneCluster{w.Workload}, Servers: validForAYear{}, Now: time.Now}
 	g.Expect(u.nodeAddresses(t.Context(), w.Scope())).To(Succeed(), "no Node has an address yet")
 
 	for name, address := range map[string]string{"n0": "192.0.2.5", "n1": "127.63.0.2"} {
@@ -37,4 +39,30 @@ func TestAddressOfTheNodeIsRecorded(t *testing.T) {
 	g.Expect(writes).To(Equal(1))
 	g.Expect(scope.Addresses(s.Machines["m0"])).To(Equal([]string{"192.0.2.5", "127.63.0.1"}))
 	g.Expect(desired.Differences(s.ControlPlane, s.Machines["m0"], s.Configs["m0"], s.Infrastructure["m0"].Object, time.Now())).To(BeEmpty())
+}
+
+// withoutAPIServer are servers on which no API server runs.
+type withoutAPIServer struct{}
+
+func (withoutAPIServer) APIServerExpiry(context.Context, *scope.Scope, string) (time.Time, error) {
+	return time.Time{}, errors.New("no route to host")
+}
+
+// A Node stays Ready, with its previous address, while its host boots with another one.
+func TestPreviousAddressOfAMovedServerIsNotRecorded(t *testing.T) {
+	g := NewWithT(t)
+	w := clustertest.New(t, 0)
+	w.AddServer(0)
+	node := &corev1.Node{}
+	g.Expect(w.Workload.Get(t.Context(), client.ObjectKey{Name: "n0"}, node)).To(Succeed())
+	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "192.0.2.5"}}
+	g.Expect(w.Workload.Status().Update(t.Context(), node)).To(Succeed())
+	u := &Upkeep{Client: w.Management, Nodes: oneCluster{w.Workload}, Servers: withoutAPIServer{}, Now: time.Now}
+
+	g.Expect(u.nodeAddresses(t.Context(), w.Scope())).To(Succeed())
+	g.Expect(scope.Addresses(w.Scope().Machines["m0"])).To(Equal([]string{"127.63.0.1"}))
+
+	u.Servers = validForAYear{}
+	g.Expect(u.nodeAddresses(t.Context(), w.Scope())).To(Succeed())
+	g.Expect(scope.Addresses(w.Scope().Machines["m0"])).To(Equal([]string{"192.0.2.5", "127.63.0.1"}), "the provider only leaves out a network")
 }

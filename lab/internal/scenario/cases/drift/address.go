@@ -38,8 +38,9 @@ func playNewAddress(ctx context.Context, r *harness.Run) {
 
 // NewAddressOfThree is the scenario new-address-three.
 var NewAddressOfThree = harness.Scenario{
-	Name:         "new-address-three",
-	Purpose:      "One of three servers boots with another address. Its Machine is deleted as `explain` advises, and Drover replaces the server.",
+	Name: "new-address-three",
+	Purpose: "One of three servers boots with another address, and the manager restarts. The Machine is deleted as `explain` advises, and " +
+		"Drover replaces the server.",
 	WithoutModel: true,
 	Plugin:       true,
 	Setup:        harness.Setup{PowerLosses: true},
@@ -50,6 +51,8 @@ func playNewAddressOfThree(ctx context.Context, r *harness.Run) {
 	c, checkData := begin(ctx, r, harness.Spec{Name: "leases", Servers: 3, MaxSurge: 1, DrainSeconds: 30})
 	server := c.Follower(ctx)
 	address := readdress(ctx, c, *server)
+	r.Note("restarting the manager, which then reads a Node that still has the previous address")
+	harness.Require(r.RestartManager(ctx, control.StartRequest{}))
 	awaitVerdict(ctx, c, "has the address "+address)
 	awaitExplanation(ctx, c, "otherwise, delete Machine "+server.Name)
 	c.DeleteMachine(ctx, server)
