@@ -98,6 +98,7 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	workers := RepairStep{Text: "give each worker that joined at " + m.Drift.PreviousAddress + " the server https://" + inURL(m.Drift.Address) +
 		":9345 (" + model.Manual + "operate/registration.md#a-worker-does-not-come-back)"}
 	canLeave := s.Etcd.Members.Known && quorum.AfterRemoval(s.Etcd.Members.Value, member.ID).OK
+	state := quorum.StateOf(*s)
 	switch {
 	case strings.HasPrefix(s.Cluster.Endpoint, inURL(m.Drift.PreviousAddress)+":"):
 		return []RepairStep{back, {Text: "there is no other way, because that address is the control-plane endpoint"}}
@@ -107,9 +108,12 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 			"systemctl stop rke2-server && { umask 022; rke2 server --cluster-reset --server=; systemctl start rke2-server; }",
 		}, workers}
 	case canLeave && m.Deleting:
-		return []RepairStep{{Text: "wait: the other servers have the data, and Drover removes the server like one whose host has failed"}}
+		return []RepairStep{{Text: "wait: the other servers have the data. As for a failed host, Drover removes the member after two minutes, and then the replacement joins"}}
 	case canLeave:
 		return []RepairStep{back, {Text: "otherwise, delete Machine " + m.Name + ": the other servers have the data, and Drover replaces the server"}}
+	case !state.Confirmed && !state.Lost:
+		return []RepairStep{back, {Text: "otherwise, keep all Machines, and make the cluster reachable first (" + model.Manual +
+			"operate/unreachable.md): the next step depends on the other members, which Drover can't read now"}}
 	default:
 		return []RepairStep{back, {Text: "otherwise, keep all Machines, and reset etcd by hand (" + model.Manual + "operate/quorum-lost.md#3-reset-etcd-by-hand)"}}
 	}

@@ -17,6 +17,10 @@ func TestWaysOut(t *testing.T) {
 			m.Components = map[string]model.Fact[bool]{"etcd": model.Unknown[bool]("the kubelet does not report", now)}
 		}
 	}
+	losesLeader := func(in *Input) {
+		in.disconnect()
+		in.Observation.Etcd.Leaderless = []string{"node-cp-a"}
+	}
 	full := func(quota int64) func(*Input) {
 		return func(in *Input) {
 			in.member("cp-b").Alarms, in.member("cp-b").Database.SizeBytes, in.Quota = []string{model.AlarmNoSpace}, 2<<30, quota
@@ -47,9 +51,10 @@ func TestWaysOut(t *testing.T) {
 			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true }, "wait: the other servers have the data", "delete Machine cp-a",
 		},
 		"it is being deleted without quorum": {
-			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true; in.disconnect() }, "reset etcd by hand", "wait: the other servers",
+			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true; losesLeader(in) }, "reset etcd by hand", "wait: the other servers",
 		},
-		"no quorum":      {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "reset etcd by hand", "delete Machine cp-a"},
+		"no quorum":      {3, func(in *Input) { drifts(moved)(in); losesLeader(in) }, "reset etcd by hand", "delete Machine cp-a"},
+		"no connection":  {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "which Drover can't read now", "reset etcd by hand"},
 		"a full etcd":    {3, full(2 << 30), "add quota-backend-bytes=4294967296 to spec", "delete its Machine"},
 		"a raised quota": {3, full(8 << 30), "etcd-arg+: [quota-backend-bytes=8589934592]", "to spec"},
 	} {
