@@ -30,7 +30,7 @@ func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
 	}
 }
 
-// mayHaveMoved reports whether the kubelet of a server gives no sign of life. A host with another address gets no API
+// mayHaveMoved reports whether nothing shows that the kubelet of a server works. A host with another address gets no API
 // server, so beside a working kubelet, the provider has only left out a network. The Node alone does not show that: it
 // stays Ready for almost a minute, and a host may boot faster.
 func mayHaveMoved(m *model.Machine, member *model.Member) bool {

@@ -36,11 +36,11 @@ func (u *Upkeep) nodeAddresses(ctx context.Context, s *scope.Scope) error {
 		if len(own) == 0 {
 			return nil
 		}
-		record := address.Record(m, own)
-		if addsAddress(m, record, own) && !u.servesAPI(ctx, s, m) {
+		recorded := withRecord(m, address.Record(m, own))
+		if !u.isCurrent(ctx, s, m, recorded) {
 			return nil
 		}
-		if err := u.recordAddresses(ctx, m, record); err != nil {
+		if err := u.recordAddresses(ctx, m, recorded); err != nil {
 			return err
 		}
 		u.addressReads.set(m.UID, now, now.Add(addressInterval))
@@ -48,23 +48,25 @@ func (u *Upkeep) nodeAddresses(ctx context.Context, s *scope.Scope) error {
 	})
 }
 
-// addsAddress reports whether a record gives a Machine an address that it does not have yet. Either the provider leaves
-// out a network, or the host has moved and its Node is not up to date. Then the record would hide the move for good.
-func addsAddress(m *clusterv1.Machine, record string, own []clusterv1.MachineAddress) bool {
-	if record == "" || record == m.Annotations[address.NodeAddressesAnnotation] {
-		return false
+// withRecord returns a copy of a Machine with another record of its Node's addresses.
+func withRecord(m *clusterv1.Machine, record string) *clusterv1.Machine {
+	recorded := m.DeepCopy()
+	metav1.SetMetaDataAnnotation(&recorded.ObjectMeta, address.NodeAddressesAnnotation, record)
+	if record == "" {
+		delete(recorded.Annotations, address.NodeAddressesAnnotation)
 	}
-	hosts := address.Hosts(own, clusterv1.MachineInternalIP, clusterv1.MachineExternalIP)
-	return slices.ContainsFunc(hosts, func(host string) bool { return !address.Belongs(host, m) })
+	return recorded
 }
 
-// servesAPI reports whether the API server on a host responds now. A server with another address starts none.
-func (u *Upkeep) servesAPI(ctx context.Context, s *scope.Scope, m *clusterv1.Machine) bool {
-	if u.Servers == nil {
-		return false
+// isCurrent reports whether a record may be written. If it adds an address, either the provider leaves out a network, or
+// the host has moved and its Node is not up to date. Then the record would hide the move for good. A server with
+// another address starts no API server, so a response decides.
+func (u *Upkeep) isCurrent(ctx context.Context, s *scope.Scope, m, recorded *clusterv1.Machine) bool {
+	added := slices.DeleteFunc(address.OfMachine(recorded), func(a clusterv1.MachineAddress) bool { return address.Belongs(a.Address, m) })
+	if len(added) == 0 {
+		return true
 	}
-	_, err := u.Servers.APIServerExpiry(ctx, s, m.Status.NodeRef.Name)
-	return err == nil
+	return u.Servers != nil && u.Servers.ServesAPI(ctx, s, m.Status.NodeRef.Name, added)
 }
 
 // addressesOfNode returns nothing for a Node that can't be read, or that still waits for its cloud controller. Neither
@@ -89,16 +91,11 @@ func addressesOfNode(ctx context.Context, c client.Reader, name string) []cluste
 	return out
 }
 
-func (u *Upkeep) recordAddresses(ctx context.Context, m *clusterv1.Machine, record string) error {
-	if m.Annotations[address.NodeAddressesAnnotation] == record {
+func (u *Upkeep) recordAddresses(ctx context.Context, m, recorded *clusterv1.Machine) error {
+	if m.Annotations[address.NodeAddressesAnnotation] == recorded.Annotations[address.NodeAddressesAnnotation] {
 		return nil
 	}
-	updated := m.DeepCopy()
-	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, address.NodeAddressesAnnotation, record)
-	if record == "" {
-		delete(updated.Annotations, address.NodeAddressesAnnotation)
-	}
-	if err := u.Client.Patch(ctx, updated, client.MergeFrom(m)); client.IgnoreNotFound(err) != nil {
+	if err := u.Client.Patch(ctx, recorded, client.MergeFrom(m)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("failed to annotate: %w", err)
 	}
 	return nil

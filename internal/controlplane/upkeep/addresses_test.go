@@ -2,12 +2,12 @@ package upkeep
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
@@ -42,10 +42,14 @@ func TestAddressOfTheNodeIsRecorded(t *testing.T) {
 }
 
 // withoutAPIServer are servers on which no API server runs.
-type withoutAPIServer struct{}
+type withoutAPIServer struct {
+	validForAYear
+	askedAt []clusterv1.MachineAddress
+}
 
-func (withoutAPIServer) APIServerExpiry(context.Context, *scope.Scope, string) (time.Time, error) {
-	return time.Time{}, errors.New("no route to host")
+func (w *withoutAPIServer) ServesAPI(_ context.Context, _ *scope.Scope, _ string, addresses []clusterv1.MachineAddress) bool {
+	w.askedAt = addresses
+	return false
 }
 
 // A Node stays Ready, with its previous address, while its host boots with another one.
@@ -55,12 +59,15 @@ func TestPreviousAddressOfAMovedServerIsNotRecorded(t *testing.T) {
 	w.AddServer(0)
 	node := &corev1.Node{}
 	g.Expect(w.Workload.Get(t.Context(), client.ObjectKey{Name: "n0"}, node)).To(Succeed())
-	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "192.0.2.5"}}
+	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "192.0.2.5"}, {Type: corev1.NodeExternalIP, Address: "127.0.0.1"}}
 	g.Expect(w.Workload.Status().Update(t.Context(), node)).To(Succeed())
-	u := &Upkeep{Client: w.Management, Nodes: oneCluster{w.Workload}, Servers: withoutAPIServer{}, Now: time.Now}
+	servers := &withoutAPIServer{}
+	u := &Upkeep{Client: w.Management, Nodes: oneCluster{w.Workload}, Servers: servers, Now: time.Now}
 
 	g.Expect(u.nodeAddresses(t.Context(), w.Scope())).To(Succeed())
 	g.Expect(scope.Addresses(w.Scope().Machines["m0"])).To(Equal([]string{"127.63.0.1"}))
+	g.Expect(servers.askedAt).To(Equal([]clusterv1.MachineAddress{{Type: clusterv1.MachineInternalIP, Address: "192.0.2.5"}}),
+		"neither at an address of the provider, which may be a virtual IP, nor at the manager's own host")
 
 	u.Servers = validForAYear{}
 	g.Expect(u.nodeAddresses(t.Context(), w.Scope())).To(Succeed())

@@ -108,7 +108,8 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 			"systemctl stop rke2-server && { umask 022; rke2 server --cluster-reset --server=; systemctl start rke2-server; }",
 		}, workers}
 	case canLeave && m.Deleting:
-		return []RepairStep{{Text: "wait: the other servers have the data. As for a failed host, Drover removes the member after two minutes, and then the replacement joins"}}
+		return []RepairStep{{Text: "wait: the other servers have the data. As for a failed host, Drover removes the member after " +
+			model.FailureAfter.String() + ", and then the replacement joins"}}
 	case canLeave:
 		return []RepairStep{back, {Text: "otherwise, delete Machine " + m.Name + ": the other servers have the data, and Drover replaces the server"}}
 	case !state.Confirmed && !state.Lost:

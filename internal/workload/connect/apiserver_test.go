@@ -11,8 +11,18 @@ import (
 	"encoding/pem"
 	"math/big"
 	"net"
+	"net/http"
+	"net/http/httptest"
+	"strconv"
 	"testing"
 	"time"
+
+	. "github.com/onsi/gomega"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // ca signs serving certificates.
@@ -102,4 +112,34 @@ func TestSilentServer(t *testing.T) {
 	if _, err := servingExpiry(ctx, near, newCA(t).pem()); err == nil {
 		t.Error("a certificate of nobody")
 	}
+}
+
+func TestAPIServerRespondsWithoutAPortForward(t *testing.T) {
+	g, at := NewWithT(t), loopback.Address().Addr().String()
+	withoutPods := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(withoutPods.Close)
+	c := &Connector{Secrets: withSecrets(t), Clusters: workload.New(&host{url: withoutPods.URL})}
+	s := serversAt(at)
+	addresses := s.Machines["m-"+at].Status.Addresses
+	serves := func(c *Connector, addresses []clusterv1.MachineAddress) bool {
+		return c.ServesAPI(t.Context(), s, "n-"+at, addresses)
+	}
+	g.Expect(serves(c, addresses)).To(BeFalse(), "nothing listens")
+
+	serverCA, err := secrets.LookupCA(t.Context(), c.Secrets, s.ClusterKey(), secrets.ServerCA)
+	g.Expect(err).NotTo(HaveOccurred())
+	pair, err := tls.X509KeyPair(serverCA.Cert, serverCA.Key)
+	g.Expect(err).NotTo(HaveOccurred())
+	listener, err := net.Listen("tcp", net.JoinHostPort(at, strconv.Itoa(apiServerPort)))
+	g.Expect(err).NotTo(HaveOccurred())
+	apiServer := &httptest.Server{
+		Listener: listener, Config: &http.Server{ReadHeaderTimeout: time.Minute},
+		TLS: &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}},
+	}
+	apiServer.StartTLS()
+	t.Cleanup(apiServer.Close)
+
+	g.Expect(serves(c, addresses)).To(BeTrue())
+	g.Expect(serves(c, nil)).To(BeFalse(), "the addresses of the Machine are not asked")
+	g.Expect(serves(&Connector{Secrets: withSecrets(t), Clusters: c.Clusters}, addresses)).To(BeFalse(), "another cluster has the address")
 }
