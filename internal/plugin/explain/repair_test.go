@@ -48,7 +48,10 @@ func TestWaysOut(t *testing.T) {
 		},
 		"one of three": {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
 		"it is being deleted": {
-			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true }, "removes the member after 2m0s", "delete Machine cp-a",
+			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true }, "wait: the other servers have the data", "delete Machine cp-a",
+		},
+		"how long that takes": {
+			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true }, "removes the member after 2m0s", "reset etcd by hand",
 		},
 		"it is being deleted without quorum": {
 			3, func(in *Input) { drifts(moved)(in); in.machine("cp-a").Deleting = true; losesLeader(in) }, "reset etcd by hand", "wait: the other servers",

@@ -49,6 +49,8 @@ func (c *Connector) APIServerExpiry(ctx context.Context, s *scope.Scope, node st
 
 // ServesAPI reports whether the API server on a node responds, through a port-forward or at one of the addresses. The
 // other addresses of its Machine prove nothing, because a provider may list a virtual IP that another server holds.
+// No other server of an etcd cluster responds at a previous address: one that has moved there starts no API server, and
+// etcd refuses a new member with the peer URL of another.
 func (c *Connector) ServesAPI(ctx context.Context, s *scope.Scope, node string, addresses []clusterv1.MachineAddress) bool {
 	ca, err := secrets.LookupCA(ctx, c.Secrets, s.ClusterKey(), secrets.ServerCA)
 	if err != nil {

@@ -33,7 +33,7 @@ func (c *Connector) SupervisorOnNode(ctx context.Context, s *scope.Scope, node *
 	m := &clusterv1.Machine{}
 	m.Name = node.Annotations[clusterv1.MachineAnnotation]
 	m.Status.NodeRef.Name = node.Name
-	// The workload cluster chooses the addresses of a Node, so Drover dials only those of a Machine.
+	// The workload cluster chooses the addresses of a Node, so the token goes only to those of a Machine.
 	if own := s.Machines[m.Name]; own != nil {
 		m.Status.Addresses = own.Status.Addresses
 	}
