@@ -43,7 +43,12 @@ const (
 	shopName                              = "shop"
 )
 
-var inWaves = control.StartRequest{Args: []string{"--wave-soak-time=" + soakTime.String()}}
+var (
+	inWaves = control.StartRequest{Args: []string{"--wave-soak-time=" + soakTime.String()}}
+	// A change that reaches no canary within the soak time is meant for the later waves alone, and begins there. A busy
+	// workstation needs minutes to show that they wait for it.
+	whileCommitArrives = control.StartRequest{Args: []string{"--wave-soak-time=1h"}}
+)
 
 // wavedFleet contains clusters with one server, by wave. Later waves come first by name, and get each change first.
 type wavedFleet struct {
@@ -58,7 +63,7 @@ func (f *wavedFleet) canaries() []*harness.Cluster { return f.waves[0] }
 func (f *wavedFleet) later() []*harness.Cluster    { return slices.Concat(f.waves[1:]...) }
 
 func playCanaryStopsFleet(ctx context.Context, r *harness.Run) {
-	harness.Require(r.Lab.StartProvider(ctx, inWaves), "start the manager")
+	harness.Require(r.Lab.StartProvider(ctx, whileCommitArrives), "start the manager")
 	f := createWaves(ctx, r)
 	began := time.Now()
 
@@ -66,6 +71,7 @@ func playCanaryStopsFleet(ctx context.Context, r *harness.Run) {
 	f.set(ctx, f.later(), badContent)
 	f.awaitBlocker(ctx, "")
 	f.set(ctx, f.canaries(), badContent)
+	harness.Require(r.RestartManager(ctx, inWaves))
 	f.awaitOperator(ctx, "wait_for_health_checks")
 	r.Figure(timeline.Took("from the bad change to canaries that need an operator", time.Since(began)))
 	f.checkBroken(ctx)
