@@ -8,10 +8,12 @@ type Drift struct {
 	Twin string `json:"twin,omitzero"`
 	// TwinIsLeftOver is true if the host runs as the Node of its Machine again.
 	TwinIsLeftOver bool `json:"twinIsLeftOver,omitzero"`
-	// PreviousAddress is the address in etcd's member list or on a worker's Node, and Address the one that the
-	// infrastructure provider reports instead. Both are empty unless they differ.
+	// PreviousAddress is the address at which the peers dial a server's member, and Address the one at which it has started.
+	// For a worker, they are those of its Node and of its Machine. Both are empty unless they differ.
 	PreviousAddress string `json:"previousAddress,omitzero"`
 	Address         string `json:"address,omitzero"`
+	// IsOnlyVoter is true if a server with another address has the only voter of etcd.
+	IsOnlyVoter bool `json:"isOnlyVoter,omitzero"`
 }
 
 // Disrupts reports whether the Drift keeps the Node of the Machine from working.

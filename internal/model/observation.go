@@ -217,7 +217,9 @@ type Member struct {
 	// Name is empty until the member has started for the first time.
 	Name     string   `json:"name"`
 	PeerURLs []string `json:"peerURLs,omitzero"`
-	Learner  bool     `json:"learner,omitzero"`
+	// ClientURLs are those that the member has published at its last start.
+	ClientURLs []string `json:"clientURLs,omitzero"`
+	Learner    bool     `json:"learner,omitzero"`
 	// Version is the etcd version that the member reports, empty if unknown.
 	Version string `json:"version,omitzero"`
 	// Path is how the member's status was read, empty for unreachable members.

@@ -42,7 +42,7 @@ var texts = []string{
 	"HostReport.Address", "HostReport.DataDir", "HostReport.Object", "HostReport.Text",
 	"Machine.Addresses", "Machine.Components", "Machine.Detail", "Machine.FailureDomain", "Machine.InheritedNode", "Machine.MirrorRefusal", "Machine.Name", "Machine.NodeName", "Machine.Outdated", "Machine.OutdatedParts",
 	"Machine.PendingPods", "Machine.Phase", "Machine.Renewal", "Machine.ReplacementReasons", "Machine.Runs", "Machine.StartProblems", "Machine.UID", "Machine.Version",
-	"Member.Alarms", "Member.Machine", "Member.Name", "Member.Node", "Member.NodeReady", "Member.Path", "Member.PeerURLs", "Member.Version",
+	"Member.Alarms", "Member.ClientURLs", "Member.Machine", "Member.Name", "Member.Node", "Member.NodeReady", "Member.Path", "Member.PeerURLs", "Member.Version",
 	"MoveLeader.FromName", "MoveLeader.ToName",
 	"MoveVirtualIP.From", "MoveVirtualIP.To",
 	"Node.Ready",

@@ -45,7 +45,7 @@ func DriftOfWorker(m *clusterv1.Machine, nodes map[string]*corev1.Node) model.Dr
 		return out
 	}
 	for _, known := range internalIPs(own) {
-		if other := OtherAddress(m, known); other != "" {
+		if other := otherAddress(m, known); other != "" {
 			return model.Drift{PreviousAddress: known, Address: other}
 		}
 	}
@@ -87,10 +87,10 @@ func internalIPs(node *corev1.Node) []string {
 	return out
 }
 
-// OtherAddress returns the address that the infrastructure provider reports instead of a known one. The result is empty
-// if the provider reports the known address or none of its family, and if the server has worked at an address that the
+// otherAddress returns the address that the infrastructure provider reports instead of a known one. The result is empty
+// if the provider reports the known address or none of its family, and if the host has worked at an address that the
 // provider does not report. A provider may leave out a network, so the result explains only a host that does not work.
-func OtherAddress(m *clusterv1.Machine, known string) string {
+func otherAddress(m *clusterv1.Machine, known string) string {
 	previous, err := netip.ParseAddr(known)
 	if err != nil || address.Belongs(known, m) {
 		return ""

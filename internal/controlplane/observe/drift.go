@@ -2,18 +2,24 @@ package observe
 
 import (
 	"context"
+	"net/netip"
 	"net/url"
+	"slices"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
+	"github.com/drover-project/drover/internal/workload/etcd"
 )
 
 // findDrift marks the servers whose host has another name or address. It sends no request.
 func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
+	members := observed.Etcd.Members.Value
 	for i := range observed.Machines {
 		m := &observed.Machines[i]
 		if m.NodeName == "" {
@@ -22,40 +28,38 @@ func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
 		if !m.Deleting {
 			m.Drift = workload.TwinOf(s.Machines[m.Name], w.nodes)
 		}
-		for j := range observed.Etcd.Members.Value {
-			if member := &observed.Etcd.Members.Value[j]; member.Machine == m.Name && mayHaveMoved(m, member) {
-				findMovedMember(s.Machines[m.Name], &m.Drift, member)
+		for j := range members {
+			if members[j].Machine == m.Name {
+				findMovedMember(s.Machines[m.Name], m, &members[j], len(quorum.Voters(members)))
 			}
 		}
 	}
 }
 
-// mayHaveMoved reports whether nothing shows that the kubelet of a server works. A host with another address gets no API
-// server, so beside a working kubelet, the provider has only left out a network. The Node alone does not show that: it
-// stays Ready for almost a minute, and a host may boot faster.
-func mayHaveMoved(m *model.Machine, member *model.Member) bool {
-	respondsPastKubelet := member.Path == model.ClientPort
-	return m.KubeletReports().IsNo() || respondsPastKubelet
-}
-
 // findMovedMember makes the member of a Machine unreachable if its host has another address. Such a member may respond
 // and vote, but its peers can't dial it. So etcd counts it as down, and refuses a replacement (etcd-io/etcd: etcdserver,
 // mayAddMember).
-func findMovedMember(m *clusterv1.Machine, drift *model.Drift, member *model.Member) {
-	previous, address := changeOfAddress(m, member.PeerURLs)
-	if address == "" {
+func findMovedMember(machine *clusterv1.Machine, m *model.Machine, member *model.Member, voters int) {
+	previous, present := changeOfAddress(member.PeerURLs, member.ClientURLs)
+	if present == "" {
 		return
 	}
-	drift.PreviousAddress, drift.Address = previous, address
+	// Users can set the client URL too, so the host must also fail: one with another address gets no API server. Its Node
+	// stays Ready for almost a minute, and a host may boot faster. In that time, the provider has to confirm the move.
+	hasJustMoved := member.Path == model.ClientPort && !address.Belongs(previous, machine)
+	if !m.KubeletReports().IsNo() && !hasJustMoved {
+		return
+	}
+	m.Drift.PreviousAddress, m.Drift.Address, m.Drift.IsOnlyVoter = previous, present, voters == 1 && !member.Learner
 	if member.Responds().IsYes() {
 		member.Answers = model.Unknown[bool]("its peers dial the previous address "+previous, member.Answers.At)
 		member.Path = ""
 	}
 }
 
-// findMovedSurvivors compares the addresses while no API server responds. etcd runs at a new address, but RKE2 starts no
+// findMovedSurvivors reads the member list while no API server responds. etcd runs at a new address, but RKE2 starts no
 // API server until the member list has that address (k3s-io/k3s: pkg/etcd, Test).
-func findMovedSurvivors(ctx context.Context, s *scope.Scope, survivors connect.Survivors, observed *model.Observation) {
+func findMovedSurvivors(ctx context.Context, survivors connect.Survivors, observed *model.Observation) {
 	if len(survivors.Members) == 0 {
 		return
 	}
@@ -63,32 +67,45 @@ func findMovedSurvivors(ctx context.Context, s *scope.Scope, survivors connect.S
 	if err != nil {
 		return
 	}
-	peerURLs := map[uint64][]string{}
+	voters := map[uint64]etcd.Member{}
 	for _, member := range listed {
-		peerURLs[member.ID] = member.PeerURLs
+		if !member.Learner {
+			voters[member.ID] = member
+		}
 	}
 	for _, survivor := range survivors.Members {
-		for i := range observed.Machines {
-			if m := &observed.Machines[i]; m.NodeName == survivor.Node && !m.Components[workload.APIServer].Value {
-				m.Drift.PreviousAddress, m.Drift.Address = changeOfAddress(s.Machines[m.Name], peerURLs[survivor.ID])
-			}
+		previous, present := changeOfAddress(voters[survivor.ID].PeerURLs, voters[survivor.ID].ClientURLs)
+		i := slices.IndexFunc(observed.Machines, func(m model.Machine) bool { return m.NodeName == survivor.Node })
+		if present == "" || i < 0 {
+			continue
+		}
+		if m := &observed.Machines[i]; !m.Components[workload.APIServer].Value {
+			m.Drift.PreviousAddress, m.Drift.Address, m.Drift.IsOnlyVoter = previous, present, len(voters) == 1
 		}
 	}
 }
 
-// changeOfAddress returns the address of a member and the one that its Machine has instead. Both are empty unless they
-// differ. RKE2 gives a member one URL.
-func changeOfAddress(m *clusterv1.Machine, peerURLs []string) (previous, address string) {
-	if len(peerURLs) != 1 {
+// changeOfAddress returns the address at which a member has joined, and the one at which it has last started. Both are
+// empty unless they differ. RKE2 builds both URLs from the address of the host (k3s-io/k3s: pkg/etcd, peerURL and
+// clientURL). etcd keeps the peer URL, but publishes the client URL at each start, before it serves a client
+// (etcd-io/etcd: etcdserver, publishV3).
+func changeOfAddress(peerURLs, clientURLs []string) (previous, present string) {
+	peer, client := onlyAddress(peerURLs), onlyAddress(clientURLs)
+	if !peer.IsValid() || !client.IsValid() || client.IsUnspecified() || peer == client {
 		return "", ""
 	}
-	peer, err := url.Parse(peerURLs[0])
+	return peer.String(), client.String()
+}
+
+// onlyAddress returns the IP address in a list of one URL, as RKE2 writes it. For any other list, the result is invalid.
+func onlyAddress(urls []string) netip.Addr {
+	if len(urls) != 1 {
+		return netip.Addr{}
+	}
+	parsed, err := url.Parse(urls[0])
 	if err != nil {
-		return "", ""
+		return netip.Addr{}
 	}
-	address = workload.OtherAddress(m, peer.Hostname())
-	if address == "" {
-		return "", ""
-	}
-	return peer.Hostname(), address
+	ip, _ := netip.ParseAddr(parsed.Hostname())
+	return ip.Unmap()
 }

@@ -7,10 +7,12 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/controlplane/observe"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
 	"github.com/drover-project/drover/test/support/clustertest"
@@ -25,18 +27,28 @@ func peerAddress(t *testing.T, observed model.Observation, machine string) strin
 	return peer.Hostname()
 }
 
+// newAddress is the address of a server after its move.
+const newAddress = "127.63.1.7"
+
 func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
+	const stopped, ready = corev1.ConditionUnknown, corev1.ConditionTrue
 	for name, c := range map[string]struct {
-		kubelet                     corev1.ConditionStatus
-		keepsAddress, deleted, down bool
-		direct                      bool
+		kubelet corev1.ConditionStatus
+		// What happens: the host moves, or a user sets the client URL, or neither.
+		moves, advertises bool
+		// What the Machine shows: the previous address among those of the provider, or in the annotation.
+		listed, recorded      bool
+		deleted, direct, down bool
 	}{
-		"another address":                   {kubelet: corev1.ConditionUnknown, down: true},
-		"the Machine is being deleted":      {kubelet: corev1.ConditionUnknown, deleted: true, down: true},
-		"only the kubelet has stopped":      {kubelet: corev1.ConditionUnknown, keepsAddress: true},
-		"the provider leaves out a network": {kubelet: corev1.ConditionFalse},
-		"the Node is still Ready":           {kubelet: corev1.ConditionTrue, direct: true, down: true},
-		"port 2379 is faster":               {kubelet: corev1.ConditionTrue, direct: true, keepsAddress: true},
+		"another address":                       {kubelet: stopped, moves: true, down: true},
+		"the Machine is being deleted":          {kubelet: stopped, moves: true, deleted: true, down: true},
+		"the provider reports the previous one": {kubelet: stopped, moves: true, listed: true, down: true},
+		"the annotation has the previous one":   {kubelet: stopped, moves: true, recorded: true, down: true},
+		"the Node is still Ready":               {kubelet: ready, moves: true, direct: true, down: true},
+		"a NAT without port-forwards":           {kubelet: ready, direct: true},
+		"a NAT and a stopped kubelet":           {kubelet: stopped, direct: true},
+		"a user's client URL":                   {kubelet: corev1.ConditionFalse, advertises: true},
+		"the same without port-forwards":        {kubelet: ready, advertises: true, direct: true, listed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
@@ -44,14 +56,24 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 			w.AddServer(0)
 			w.AddServer(1)
 			m := w.AddServer(2)
+			previous := peerAddress(t, look(t, w, observer(w, &network{})), m.Name)
+			if c.moves {
+				w.Etcd.Readdress(w.Etcd.Members[2], newAddress)
+			}
+			if c.advertises {
+				w.Etcd.Advertise(w.Etcd.Members[2], newAddress)
+			}
 			connector := w.Connector()
 			if c.direct {
 				connector.Routes[0].Path = model.ClientPort
 			}
 			o := observe.New(observe.Options{Client: w.Management, Live: w.Management, Connector: connector, Dial: (&network{}).dial})
-			previous := peerAddress(t, look(t, w, o), m.Name)
+			if c.recorded {
+				metav1.SetMetaDataAnnotation(&m.ObjectMeta, address.NodeAddressesAnnotation, "InternalIP="+previous)
+				g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
+			}
 			m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: "192.0.2.7"}}
-			if c.keepsAddress {
+			if c.listed {
 				m.Status.Addresses = append(m.Status.Addresses, clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: previous})
 			}
 			g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
@@ -63,34 +85,45 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: c.kubelet}}
 			g.Expect(w.Workload.Status().Update(t.Context(), node)).To(Succeed())
 
-			observed := look(t, w, o)
+			// The connection from before the restart has to end first.
+			g.Eventually(func(g Gomega) {
+				observed := look(t, w, o)
 
-			member, listed := observed.MemberOf(m.Name)
-			g.Expect(listed).To(BeTrue())
-			g.Expect(member.Responds().IsUnread()).To(Equal(c.down))
-			server, _ := observed.MachineByName(m.Name)
-			g.Expect(server.Drift.Disrupts()).To(Equal(c.down), "the report agrees")
-			g.Expect(quorum.Join(observed.Etcd.Members.Value).OK).To(Equal(!c.down), "a server can join")
-			if c.down {
+				member, listed := observed.MemberOf(m.Name)
+				g.Expect(listed).To(BeTrue())
+				g.Expect(member.Responds().IsUnread()).To(Equal(c.down))
+				g.Expect(quorum.Join(observed.Etcd.Members.Value).OK).To(Equal(!c.down), "a server can join")
+				server, _ := observed.MachineByName(m.Name)
+				if !c.down {
+					g.Expect(server.Drift).To(BeZero())
+					return
+				}
+				g.Expect(server.Drift).To(Equal(model.Drift{PreviousAddress: previous, Address: newAddress}))
 				reason, _ := member.UnhealthyReason()
 				g.Expect(reason).To(Equal("is unreachable: its peers dial the previous address " + previous))
 				g.Expect(server.Silence(time.Hour)).To(Equal("its host has another address, and its Node and its etcd member have been unreachable for 1h0m0s"))
-			}
+			}, time.Minute, 200*time.Millisecond).Should(Succeed())
 		})
 	}
 }
 
-// Before a kubelet has registered, its silence does not show that the host lacks an API server.
-func TestServerWithoutANodeHasNotMoved(t *testing.T) {
-	g, w := NewWithT(t), withDeletedVoter(t)
-	m := w.Scope().Machines["m1"]
+func TestOnlyServerWithAnotherAddress(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 1)
+	m := w.AddServer(0)
+	previous := peerAddress(t, look(t, w, observer(w, &network{})), m.Name)
 	m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: "192.0.2.7"}}
 	g.Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
+	w.Etcd.AddSilentLearner("n1-00000001")
+	w.Connected = false
+	o, s := observer(w, &network{}), w.Scope()
+	o.AskSurvivors, s.ControlPlane.Status.Initialization.ControlPlaneInitialized = true, new(true)
+	drift := func() (model.Drift, error) {
+		observed, err := o.Observe(t.Context(), s)
+		server, _ := observed.MachineByName(m.Name)
+		return server.Drift, err
+	}
+	g.Expect(drift()).To(BeZero(), "the provider only reports another network")
 
-	observed := look(t, w, observer(w, &network{}))
-
-	_, listed := observed.MemberOf(m.Name)
-	g.Expect(listed).To(BeTrue())
-	server, _ := observed.MachineByName(m.Name)
-	g.Expect(server.Drift).To(BeZero())
+	w.Etcd.Readdress(w.Etcd.Members[0], newAddress)
+	g.Eventually(drift, time.Minute, 200*time.Millisecond).Should(Equal(model.Drift{PreviousAddress: previous, Address: newAddress, IsOnlyVoter: true}))
 }

@@ -30,7 +30,7 @@ func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, observed 
 	if err != nil {
 		return
 	}
-	findMovedSurvivors(ctx, s, survivors, observed)
+	findMovedSurvivors(ctx, survivors, observed)
 	if slices.ContainsFunc(survivors.Members, func(m connect.Survivor) bool { return m.Leader != 0 }) {
 		return
 	}

@@ -16,8 +16,12 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// addressInterval is the time between two reads of a Node's addresses, which almost never change.
-const addressInterval = 24 * time.Hour
+// Intervals between two reads of a Node's addresses, which almost never change. New nodes prefer a record to what the
+// provider reports, so a record must not stay outdated for long.
+const (
+	addressInterval         = 24 * time.Hour
+	recordedAddressInterval = 10 * time.Minute
+)
 
 // nodeAddresses records on each Machine which addresses its Node uses, unless the Machine lists just these. The
 // bootstrap provider reads no Nodes, and the direct routes to a server are for times when no Node can be read.
@@ -36,37 +40,16 @@ func (u *Upkeep) nodeAddresses(ctx context.Context, s *scope.Scope) error {
 		if len(own) == 0 {
 			return nil
 		}
-		recorded := withRecord(m, address.Record(m, own))
-		if !u.isCurrent(ctx, s, m, recorded) {
-			return nil
-		}
-		if err := u.recordAddresses(ctx, m, recorded); err != nil {
+		record, interval := address.Record(m, own), addressInterval
+		if err := u.recordAddresses(ctx, m, record); err != nil {
 			return err
 		}
-		u.addressReads.set(m.UID, now, now.Add(addressInterval))
+		if record != "" {
+			interval = recordedAddressInterval
+		}
+		u.addressReads.set(m.UID, now, now.Add(interval))
 		return nil
 	})
-}
-
-// withRecord returns a copy of a Machine with another record of its Node's addresses.
-func withRecord(m *clusterv1.Machine, record string) *clusterv1.Machine {
-	recorded := m.DeepCopy()
-	metav1.SetMetaDataAnnotation(&recorded.ObjectMeta, address.NodeAddressesAnnotation, record)
-	if record == "" {
-		delete(recorded.Annotations, address.NodeAddressesAnnotation)
-	}
-	return recorded
-}
-
-// isCurrent reports whether a record may be written. If it adds an address, either the provider leaves out a network, or
-// the host has moved and its Node is not up to date. Then the record would hide the move for good. A server with
-// another address starts no API server, so a response decides.
-func (u *Upkeep) isCurrent(ctx context.Context, s *scope.Scope, m, recorded *clusterv1.Machine) bool {
-	added := slices.DeleteFunc(address.OfMachine(recorded), func(a clusterv1.MachineAddress) bool { return address.Belongs(a.Address, m) })
-	if len(added) == 0 {
-		return true
-	}
-	return u.Servers != nil && u.Servers.ServesAPI(ctx, s, m.Status.NodeRef.Name, added)
 }
 
 // addressesOfNode returns nothing for a Node that can't be read, or that still waits for its cloud controller. Neither
@@ -78,7 +61,7 @@ func addressesOfNode(ctx context.Context, c client.Reader, name string) []cluste
 	if c.Get(ctx, client.ObjectKey{Name: name}, node) != nil {
 		return nil
 	}
-	// The addresses of such a Node may be old, and each question to its host would wait for a timeout.
+	// The addresses of such a Node may be old.
 	if slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionUnknown
 	}) {
@@ -91,11 +74,16 @@ func addressesOfNode(ctx context.Context, c client.Reader, name string) []cluste
 	return out
 }
 
-func (u *Upkeep) recordAddresses(ctx context.Context, m, recorded *clusterv1.Machine) error {
-	if m.Annotations[address.NodeAddressesAnnotation] == recorded.Annotations[address.NodeAddressesAnnotation] {
+func (u *Upkeep) recordAddresses(ctx context.Context, m *clusterv1.Machine, record string) error {
+	if m.Annotations[address.NodeAddressesAnnotation] == record {
 		return nil
 	}
-	if err := u.Client.Patch(ctx, recorded, client.MergeFrom(m)); client.IgnoreNotFound(err) != nil {
+	updated := m.DeepCopy()
+	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, address.NodeAddressesAnnotation, record)
+	if record == "" {
+		delete(updated.Annotations, address.NodeAddressesAnnotation)
+	}
+	if err := u.Client.Patch(ctx, updated, client.MergeFrom(m)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("failed to annotate: %w", err)
 	}
 	return nil

@@ -28,9 +28,6 @@ type Servers interface {
 	// APIServerExpiry returns when the certificate of the API server on a node
 	// expires. The call has its own deadline.
 	APIServerExpiry(ctx context.Context, s *scope.Scope, node string) (time.Time, error)
-	// ServesAPI reports whether the API server on a node responds, through a port-forward or at one of the addresses.
-	// The call has its own deadline.
-	ServesAPI(ctx context.Context, s *scope.Scope, node string, addresses []clusterv1.MachineAddress) bool
 }
 
 // Intervals between two reads of a server's certificate. RKE2 renews the

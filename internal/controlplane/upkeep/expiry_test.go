@@ -27,7 +27,6 @@ import (
 
 // asked are servers that say when their certificate expires, by node.
 type asked struct {
-	validForAYear
 	expiry map[string]time.Time
 	err    map[string]error
 

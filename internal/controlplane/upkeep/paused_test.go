@@ -21,10 +21,6 @@ func (validForAYear) APIServerExpiry(context.Context, *scope.Scope, string) (tim
 	return time.Now().AddDate(1, 0, 0), nil
 }
 
-func (validForAYear) ServesAPI(context.Context, *scope.Scope, string, []clusterv1.MachineAddress) bool {
-	return true
-}
-
 func TestPausedServerIsNotChanged(t *testing.T) {
 	for _, deleted := range []bool{false, true} {
 		g, w := NewWithT(t), clustertest.New(t, 0)

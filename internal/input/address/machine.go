@@ -10,8 +10,8 @@ import (
 )
 
 // NodeAddressesAnnotation contains the IP addresses of a server's Node, as in "InternalIP=10.0.0.5", separated by
-// commas. New nodes and Drover prefer these addresses. The annotation exists only if the Machine lists other addresses,
-// as for a host with several network cards.
+// commas. New nodes and Drover prefer these addresses. The annotation exists only if the Node and the Machine differ
+// in their addresses, as for a host with several network cards or behind a NAT.
 //
 // Set by Drover on: Machine.
 const NodeAddressesAnnotation = "rke2.controlplane.cluster.x-k8s.io/node-addresses"

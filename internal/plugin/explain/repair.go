@@ -102,7 +102,7 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	switch {
 	case strings.HasPrefix(s.Cluster.Endpoint, inURL(m.Drift.PreviousAddress)+":"):
 		return []RepairStep{back, {Text: "there is no other way, because that address is the control-plane endpoint"}}
-	case len(s.Machines) == 1 && len(s.Etcd.Members.Value) <= 1:
+	case m.Drift.IsOnlyVoter:
 		return []RepairStep{back, {
 			"otherwise, keep the Machine, and move etcd with its data to the new address: " + onHost,
 			"systemctl stop rke2-server && { umask 022; rke2 server --cluster-reset --server=; systemctl start rke2-server; }",
@@ -116,7 +116,8 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 		return []RepairStep{back, {Text: "otherwise, keep all Machines, and make the cluster reachable first (" + model.Manual +
 			"operate/unreachable.md): the next step depends on the other members, which Drover can't read now"}}
 	default:
-		return []RepairStep{back, {Text: "otherwise, keep all Machines, and reset etcd by hand (" + model.Manual + "operate/quorum-lost.md#3-reset-etcd-by-hand)"}}
+		return []RepairStep{back, {Text: "otherwise, keep all Machines, and repair the other servers that are down; only if they do not " +
+			"return, reset etcd by hand (" + model.Manual + "operate/quorum-lost.md#3-reset-etcd-by-hand)"}}
 	}
 }
 

@@ -14,6 +14,7 @@ func TestWaysOut(t *testing.T) {
 		return func(in *Input) {
 			m := in.machine("cp-a")
 			m.Drift, m.Node.Value.Ready = d, model.ConditionUnknown
+			m.Drift.IsOnlyVoter = d.Address != "" && len(in.Observation.Etcd.Members.Value) == 1
 			m.Components = map[string]model.Fact[bool]{"etcd": model.Unknown[bool]("the kubelet does not report", now)}
 		}
 	}
@@ -39,6 +40,17 @@ func TestWaysOut(t *testing.T) {
 		"a moved worker":  {3, func(in *Input) { in.Workers = []Worker{{"w", "short", moved}} }, "Machine w has the address 10.0.0.9", "delete node"},
 		"the only server": {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "rke2 server --cluster-reset --server=", "delete Machine cp-a"},
 		"its workers":     {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "joined at 10.0.0.1 the server https://10.0.0.9:9345", "no other way"},
+		"beside a Machine without a host": {
+			1, func(in *Input) {
+				drifts(moved)(in)
+				in.disconnect()
+				in.Observation.Machines = append(in.Observation.Machines, model.Machine{Name: "cp-new"})
+			}, "rke2 server --cluster-reset --server=", "make the cluster reachable",
+		},
+		"another server reboots": {
+			3, func(in *Input) { drifts(moved)(in); in.member("cp-b").Answers = model.Unknown[bool]("timeout", now) },
+			"repair the other servers that are down; only if they do not return, reset", "delete Machine cp-a",
+		},
 		"the endpoint": {
 			1, func(in *Input) { drifts(moved)(in); in.Observation.Cluster.Endpoint = "10.0.0.1:6443" }, "is the control-plane endpoint", "cluster-reset",
 		},

@@ -6,15 +6,11 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net"
-	"slices"
 	"time"
-
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/internal/workload/supervisor"
 )
 
 // apiServerPort is the port of the API server, which is fixed in RKE2.
@@ -45,30 +41,6 @@ func (c *Connector) APIServerExpiry(ctx context.Context, s *scope.Scope, node st
 		return time.Time{}, fmt.Errorf("failed to read the certificate of the API server on node %s: %w", node, err)
 	}
 	return expiry, nil
-}
-
-// ServesAPI reports whether the API server on a node responds, through a port-forward or at one of the addresses. The
-// other addresses of its Machine prove nothing, because a provider may list a virtual IP that another server holds.
-// No other server of an etcd cluster responds at a previous address: one that has moved there starts no API server, and
-// etcd refuses a new member with the peer URL of another.
-func (c *Connector) ServesAPI(ctx context.Context, s *scope.Scope, node string, addresses []clusterv1.MachineAddress) bool {
-	ca, err := secrets.LookupCA(ctx, c.Secrets, s.ClusterKey(), secrets.ServerCA)
-	if err != nil {
-		return false
-	}
-	host := &clusterv1.Machine{}
-	host.Status.NodeRef.Name, host.Status.Addresses = node, addresses
-	return slices.ContainsFunc(c.hostRoutes(s, host, apiServerPort), func(route supervisor.Route) bool {
-		ctx, cancel := context.WithTimeout(ctx, workload.TimeoutsOf(ctx).Dial)
-		defer cancel()
-		conn, err := route(ctx)
-		if err != nil {
-			return false
-		}
-		defer func() { _ = conn.Close() }()
-		_, err = servingExpiry(ctx, conn, ca.Cert)
-		return err == nil
-	})
 }
 
 // servingExpiry performs a TLS handshake and returns the expiry of the

@@ -11,20 +11,8 @@ import (
 	"encoding/pem"
 	"math/big"
 	"net"
-	"net/http"
-	"net/http/httptest"
-	"strconv"
 	"testing"
 	"time"
-
-	. "github.com/onsi/gomega"
-	"k8s.io/cri-streaming/pkg/streaming/portforward"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-
-	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/test/support/loopback"
 )
 
 // ca signs serving certificates.
@@ -114,57 +102,4 @@ func TestSilentServer(t *testing.T) {
 	if _, err := servingExpiry(ctx, near, newCA(t).pem()); err == nil {
 		t.Error("a certificate of nobody")
 	}
-}
-
-// listenAsAPIServer serves a certificate that the CA of a cluster has signed. The result is the port.
-func listenAsAPIServer(t *testing.T, c *Connector, s *scope.Scope, address string) int {
-	t.Helper()
-	g := NewWithT(t)
-	serverCA, err := secrets.LookupCA(t.Context(), c.Secrets, s.ClusterKey(), secrets.ServerCA)
-	g.Expect(err).NotTo(HaveOccurred())
-	pair, err := tls.X509KeyPair(serverCA.Cert, serverCA.Key)
-	g.Expect(err).NotTo(HaveOccurred())
-	listener, err := net.Listen("tcp", address)
-	g.Expect(err).NotTo(HaveOccurred())
-	apiServer := &httptest.Server{
-		Listener: listener, Config: &http.Server{ReadHeaderTimeout: time.Minute},
-		TLS: &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}},
-	}
-	apiServer.StartTLS()
-	t.Cleanup(apiServer.Close)
-	return listener.Addr().(*net.TCPAddr).Port
-}
-
-func TestAPIServerRespondsThroughAPortForward(t *testing.T) {
-	g, s, h := NewWithT(t), serversAt(), &host{}
-	c := &Connector{Secrets: withSecrets(t), Clusters: workload.New(h)}
-	h.port = listenAsAPIServer(t, c, s, "127.0.0.1:0")
-	routes := http.NewServeMux()
-	routes.HandleFunc("/api/v1/namespaces/kube-system/pods/kube-apiserver-n/portforward", func(w http.ResponseWriter, req *http.Request) {
-		portforward.ServePortForward(w, req, h, "pod", "", &portforward.V4Options{Ports: []int32{apiServerPort}}, time.Minute, time.Minute, nil)
-	})
-	endpoint := httptest.NewServer(routes)
-	t.Cleanup(endpoint.Close)
-	h.url = endpoint.URL
-
-	g.Expect(c.ServesAPI(t.Context(), s, "n", nil)).To(BeTrue())
-	g.Expect(c.ServesAPI(t.Context(), s, "other", nil)).To(BeFalse(), "only another node has an API server")
-}
-
-func TestAPIServerRespondsWithoutAPortForward(t *testing.T) {
-	g, at := NewWithT(t), loopback.Address().Addr().String()
-	withoutPods := httptest.NewServer(http.NotFoundHandler())
-	t.Cleanup(withoutPods.Close)
-	c := &Connector{Secrets: withSecrets(t), Clusters: workload.New(&host{url: withoutPods.URL})}
-	s := serversAt(at)
-	addresses := s.Machines["m-"+at].Status.Addresses
-	serves := func(c *Connector, addresses []clusterv1.MachineAddress) bool {
-		return c.ServesAPI(t.Context(), s, "n-"+at, addresses)
-	}
-	g.Expect(serves(c, addresses)).To(BeFalse(), "nothing listens")
-
-	listenAsAPIServer(t, c, s, net.JoinHostPort(at, strconv.Itoa(apiServerPort)))
-	g.Expect(serves(c, addresses)).To(BeTrue())
-	g.Expect(serves(c, nil)).To(BeFalse(), "the addresses of the Machine are not asked")
-	g.Expect(serves(&Connector{Secrets: withSecrets(t), Clusters: c.Clusters}, addresses)).To(BeFalse(), "another cluster has the address")
 }

@@ -23,7 +23,9 @@ type Member struct {
 	// Name is empty until the member has started for the first time.
 	Name     string
 	PeerURLs []string
-	Learner  bool
+	// ClientURLs are those that the member has published at its last start.
+	ClientURLs []string
+	Learner    bool
 }
 
 // Status is the status that a member reports about itself.
@@ -101,7 +103,7 @@ func (c *Cluster) members(ctx context.Context, node string, linearizable bool) (
 		}
 		out = make([]Member, 0, len(r.Members))
 		for _, m := range r.Members {
-			out = append(out, Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, Learner: m.IsLearner})
+			out = append(out, Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.IsLearner})
 		}
 		return nil
 	})

@@ -224,7 +224,7 @@ func combine(list listing, servers []Server, answers []answer, at time.Time) Mem
 	leader, furthest := leaderOf(byID), furthestIndex(byID)
 	members := make([]model.Member, 0, len(list.members))
 	for _, listed := range list.members {
-		m := model.Member{ID: listed.ID, Name: listed.Name, PeerURLs: listed.PeerURLs, Learner: listed.Learner}
+		m := model.Member{ID: listed.ID, Name: listed.Name, PeerURLs: listed.PeerURLs, ClientURLs: listed.ClientURLs, Learner: listed.Learner}
 		m.Leader = leader == listed.ID
 		m.Alarms = alarmsOf(list.alarms, listed.ID)
 		node := answered[listed.ID]

@@ -67,7 +67,7 @@ func Members(ctx context.Context, url string, ca []byte, token string) ([]etcd.M
 		if m.ID == 0 {
 			return nil, errors.New("the supervisor returned a member without an ID")
 		}
-		out = append(out, etcd.Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, Learner: m.IsLearner})
+		out = append(out, etcd.Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.IsLearner})
 	}
 	if len(out) == 0 {
 		return nil, errors.New("the supervisor returned an empty member list")

@@ -40,7 +40,10 @@ func TestMembers(t *testing.T) {
 	url, ca := start(t, list)
 	for _, token := range []string{"pw", "K10abc::server:pw"} {
 		got, err := supervisor.Members(t.Context(), url, ca, token)
-		want := []etcd.Member{{ID: 17293822569102704642, Name: "n1-0000000a", PeerURLs: []string{"https://10.0.0.1:2380"}}, {ID: 2, Learner: true}}
+		want := []etcd.Member{
+			{ID: 17293822569102704642, Name: "n1-0000000a", PeerURLs: []string{"https://10.0.0.1:2380"}, ClientURLs: []string{"https://10.0.0.1:2379"}},
+			{ID: 2, Learner: true},
+		}
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v, %v", got, err)
 		}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -125,6 +126,28 @@ func (m *Member) mustRun() {
 func (c *Cluster) Kill(m *Member) {
 	_ = m.process.Process.Kill()
 	<-m.exited
+}
+
+// Readdress starts a member again at another host in 127.0.0.0/8. Its peers still dial the previous one.
+func (c *Cluster) Readdress(m *Member, host string) {
+	c.t.Helper()
+	c.Kill(m)
+	m.peer = net.JoinHostPort(host, strconv.Itoa(int(loopback.Address().Port())))
+	c.Advertise(m, host)
+}
+
+// Advertise starts a member again with another host in 127.0.0.0/8 for its clients, and waits until it responds.
+func (c *Cluster) Advertise(m *Member, host string) {
+	c.t.Helper()
+	c.Kill(m)
+	m.client = net.JoinHostPort(host, strconv.Itoa(int(loopback.Address().Port())))
+	c.start(m, c.initialCluster(), "existing")
+	access := c.Access(etcd.NewPool(time.Now))
+	gomega.NewWithT(c.t).Eventually(func() error {
+		m.mustRun()
+		_, err := access.Members(c.t.Context(), m.Node())
+		return err
+	}, "3m", "50ms").Should(gomega.Succeed())
 }
 
 // Access returns a client of the cluster.
