@@ -45,8 +45,9 @@ func findMovedMember(machine *clusterv1.Machine, m *model.Machine, member *model
 		return
 	}
 	// Users can set the client URL too, so the host must also fail: one with another address gets no API server. Its Node
-	// stays Ready for almost a minute, and a host may boot faster. In that time, the provider has to confirm the move.
-	hasJustMoved := member.Path == model.ClientPort && !address.Belongs(previous, machine)
+	// stays Ready for about a minute, and a host may boot faster. In that time, the provider has to confirm the move.
+	isReported := slices.ContainsFunc(machine.Status.Addresses, func(a clusterv1.MachineAddress) bool { return address.SameHost(a.Address, previous) })
+	hasJustMoved := member.Path == model.ClientPort && !isReported
 	if !m.KubeletReports().IsNo() && !hasJustMoved {
 		return
 	}

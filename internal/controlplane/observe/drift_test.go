@@ -45,6 +45,7 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 		"the provider reports the previous one": {kubelet: stopped, moves: true, listed: true, down: true},
 		"the annotation has the previous one":   {kubelet: stopped, moves: true, recorded: true, down: true},
 		"the Node is still Ready":               {kubelet: ready, moves: true, direct: true, down: true},
+		"the same with the annotation":          {kubelet: ready, moves: true, direct: true, recorded: true, down: true},
 		"a NAT without port-forwards":           {kubelet: ready, direct: true},
 		"a NAT and a stopped kubelet":           {kubelet: stopped, direct: true},
 		"a user's client URL":                   {kubelet: corev1.ConditionFalse, advertises: true},
