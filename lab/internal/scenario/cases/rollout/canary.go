@@ -25,7 +25,7 @@ import (
 // CanaryStopsFleet is the scenario canary-stops-fleet.
 var CanaryStopsFleet = harness.Scenario{
 	Name: "canary-stops-fleet",
-	Purpose: "Six clusters in three waves get a change that breaks a workload, and later one whose new pods never become ready. Only the " +
+	Purpose: "Four clusters in three waves get a change that breaks a workload, and later one whose new pods never become ready. Only the " +
 		"first wave gets them, also after a killed manager, a rollback of that wave and a further commit. A good change reaches all.",
 	Setup:  harness.Setup{ProviderLater: true},
 	Large:  true,
@@ -128,21 +128,23 @@ func (f *wavedFleet) rollOutStuckWorkload(ctx context.Context) {
 
 // createWaves creates the clusters at the same time, each with a workload and a health check.
 func createWaves(ctx context.Context, r *harness.Run) *wavedFleet {
-	f := &wavedFleet{r: r, servers: map[*harness.Cluster]string{}}
-	all, errs := make([]*harness.Cluster, 6), make([]error, 6)
+	// Six clusters can keep two cores busy even while nothing changes.
+	waveOf := []int{0, 0, 1, 2}
+	f := &wavedFleet{r: r, waves: make([][]*harness.Cluster, slices.Max(waveOf)+1), servers: map[*harness.Cluster]string{}}
+	all, errs := make([]*harness.Cluster, len(waveOf)), make([]error, len(waveOf))
 	var group sync.WaitGroup
 	for i := range all {
 		s := harness.Spec{
-			Name: fmt.Sprintf("site-%c", 'f'-i), Servers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 60,
+			Name: fmt.Sprintf("site-%c", 'd'-i), Servers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 60,
 			InPlace: changes.RequireInPlace, Files: filesOf(firstContent, shop()),
-			Annotations: map[string]string{controlplanev1.RolloutOrderAnnotation: strconv.Itoa(i / 2)},
+			Annotations: map[string]string{controlplanev1.RolloutOrderAnnotation: strconv.Itoa(waveOf[i])},
 		}
 		group.Go(func() { errs[i] = harness.Attempt(func() { all[i] = r.Create(ctx, s) }) })
 	}
 	group.Wait()
 	harness.Require(errors.Join(errs...))
-	f.waves = slices.Collect(slices.Chunk(all, 2))
-	for _, c := range all {
+	for i, c := range all {
+		f.waves[waveOf[i]] = append(f.waves[waveOf[i]], c)
 		f.servers[c] = harness.Must(c.Servers(ctx))[0].Spec.InfrastructureRef.Name
 		c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{
 			"minHealthySeconds": 10, "healthCheckTimeoutSeconds": 60,

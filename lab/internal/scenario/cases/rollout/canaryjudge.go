@@ -91,7 +91,7 @@ func (f *wavedFleet) checkStatus(ctx context.Context) {
 	}
 	output, _ := status("status -A -o json")
 	harness.Require(json.NewDecoder(strings.NewReader(output)).Decode(&list), "read the output of status:", harness.Shorten(output))
-	const want = "[{site-e 0 true} {site-f 0 true} {site-c 1 false} {site-d 1 false} {site-a 2 false} {site-b 2 false}]"
+	const want = "[{site-c 0 true} {site-d 0 true} {site-b 1 false} {site-a 2 false}]"
 	f.r.Check("kubectl drover status", "shows the waves, and only the canaries need an operator",
 		fmt.Sprint(list.Clusters) == want && strings.Contains(table, " WAVE ") && code == 4, "%v, exit code %d", list.Clusters, code)
 }
