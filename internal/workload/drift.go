@@ -88,8 +88,8 @@ func internalIPs(node *corev1.Node) []string {
 }
 
 // otherAddress returns the address that the infrastructure provider reports instead of a known one. The result is empty
-// if the provider reports the known address or none of its family, and if the host has worked at an address that the
-// provider does not report. A provider may leave out a network, so the result explains only a host that does not work.
+// if the provider reports the known address or none of its family. A provider may leave out a network, so the result
+// explains only a host that does not work.
 func otherAddress(m *clusterv1.Machine, known string) string {
 	previous, err := netip.ParseAddr(known)
 	if err != nil || address.Belongs(known, m) {

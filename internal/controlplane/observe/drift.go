@@ -44,8 +44,8 @@ func findMovedMember(machine *clusterv1.Machine, m *model.Machine, member *model
 	if present == "" {
 		return
 	}
-	// Users can set the client URL too, so the host must also fail: one with another address gets no API server. Its Node
-	// stays Ready for about a minute, and a host may boot faster. In that time, the provider has to confirm the move.
+	// Users can set the client URL too, so a second sign is needed. A host with another address gets no API server, so
+	// its kubelet stops. Its Node stays Ready for about a minute, and a host may boot faster. Then the provider is that sign.
 	isReported := slices.ContainsFunc(machine.Status.Addresses, func(a clusterv1.MachineAddress) bool { return address.SameHost(a.Address, previous) })
 	hasJustMoved := member.Path == model.ClientPort && !isReported
 	if !m.KubeletReports().IsNo() && !hasJustMoved {
@@ -92,7 +92,9 @@ func findMovedSurvivors(ctx context.Context, survivors connect.Survivors, observ
 // (etcd-io/etcd: etcdserver, publishV3).
 func changeOfAddress(peerURLs, clientURLs []string) (previous, present string) {
 	peer, client := onlyAddress(peerURLs), onlyAddress(clientURLs)
-	if !peer.IsValid() || !client.IsValid() || client.IsUnspecified() || peer == client {
+	// During a reset, RKE2 publishes the loopback address (k3s-io/k3s: pkg/etcd, advertiseClientURLs).
+	namesNoHost := client.IsUnspecified() || client == netip.AddrFrom4([4]byte{127, 0, 0, 1}) || client == netip.IPv6Loopback()
+	if !peer.IsValid() || !client.IsValid() || namesNoHost || peer == client {
 		return "", ""
 	}
 	return peer.String(), client.String()

@@ -125,6 +125,9 @@ func TestOnlyServerWithAnotherAddress(t *testing.T) {
 	}
 	g.Expect(drift()).To(BeZero(), "the provider only reports another network")
 
+	w.Etcd.Advertise(w.Etcd.Members[0], "127.0.0.1")
+	g.Consistently(drift, 3*time.Second, 200*time.Millisecond).Should(BeZero(), "etcd is being reset")
+
 	w.Etcd.Readdress(w.Etcd.Members[0], newAddress)
 	g.Eventually(drift, time.Minute, 200*time.Millisecond).Should(Equal(model.Drift{PreviousAddress: previous, Address: newAddress, IsOnlyVoter: true}))
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // Intervals between two reads of a Node's addresses, which almost never change. New nodes prefer a record to what the
-// provider reports, so a record must not stay outdated for long.
+// provider reports, so it has to follow a Node that returns with another address.
 const (
 	addressInterval         = 24 * time.Hour
 	recordedAddressInterval = 10 * time.Minute

@@ -91,7 +91,7 @@ func renamed(d model.Drift, node, service string, hasMember bool) []RepairStep {
 // movedServer returns the way out for a server with another address. A reset keeps the data, and gives the only member
 // the address of its host (k3s-io/k3s: pkg/etcd, Reset). RKE2 refuses a reset while "server" is set.
 func movedServer(s *model.Observation, m model.Machine) []RepairStep {
-	back := RepairStep{Text: `confirm that journalctl -u rke2-server shows "not a member of the etcd cluster"; ` +
+	back := RepairStep{Text: `continue only if journalctl -u rke2-server shows "not a member of the etcd cluster"; ` +
 		"if you can, give the host the address " + m.Drift.PreviousAddress + " back, and restart rke2-server"}
 	member, _ := s.MemberOf(m.Name)
 	// A worker does not learn an address that a server gets while no server responds.
