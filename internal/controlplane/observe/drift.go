@@ -14,7 +14,6 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
-	"github.com/drover-project/drover/internal/workload/etcd"
 )
 
 // findDrift marks the servers whose host has another name or address. It sends no request.
@@ -29,29 +28,33 @@ func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
 			m.Drift = workload.TwinOf(s.Machines[m.Name], w.nodes)
 		}
 		for j := range members {
-			if members[j].Machine == m.Name {
-				findMovedMember(s.Machines[m.Name], m, &members[j], len(quorum.Voters(members)))
+			if member := &members[j]; member.Machine == m.Name && hasMoved(s.Machines[m.Name], *m, *member) {
+				markMoved(m, *member, members)
+				discount(member, m.Drift.PreviousAddress)
 			}
 		}
 	}
 }
 
-// findMovedMember makes the member of a Machine unreachable if its host has another address. Such a member may respond
-// and vote, but its peers can't dial it. So etcd counts it as down, and refuses a replacement (etcd-io/etcd: etcdserver,
-// mayAddMember).
-func findMovedMember(machine *clusterv1.Machine, m *model.Machine, member *model.Member, voters int) {
-	previous, present := changeOfAddress(member.PeerURLs, member.ClientURLs)
-	if present == "" {
-		return
-	}
+// hasMoved reports whether the host of a member has another address.
+func hasMoved(machine *clusterv1.Machine, m model.Machine, member model.Member) bool {
+	previous, present := changeOfAddress(member)
 	// Users can set the client URL too, so a second sign is needed. A host with another address gets no API server, so
 	// its kubelet stops. Its Node stays Ready for about a minute, and a host may boot faster. Then the provider is that sign.
 	isReported := slices.ContainsFunc(machine.Status.Addresses, func(a clusterv1.MachineAddress) bool { return address.SameHost(a.Address, previous) })
 	hasJustMoved := member.Path == model.ClientPort && !isReported
-	if !m.KubeletReports().IsNo() && !hasJustMoved {
-		return
-	}
-	m.Drift.PreviousAddress, m.Drift.Address, m.Drift.IsOnlyVoter = previous, present, voters == 1 && !member.Learner
+	return present != "" && (m.KubeletReports().IsNo() || hasJustMoved)
+}
+
+// markMoved gives a Machine the two addresses of its member.
+func markMoved(m *model.Machine, member model.Member, members []model.Member) {
+	m.Drift.PreviousAddress, m.Drift.Address = changeOfAddress(member)
+	m.Drift.IsOnlyVoter = !member.Learner && len(quorum.Voters(members)) == 1
+}
+
+// discount makes a member with another address unreachable. Such a member may respond and vote, but its peers can't
+// dial it. So etcd counts it as down, and refuses a replacement (etcd-io/etcd: etcdserver, mayAddMember).
+func discount(member *model.Member, previous string) {
 	if member.Responds().IsYes() {
 		member.Answers = model.Unknown[bool]("its peers dial the previous address "+previous, member.Answers.At)
 		member.Path = ""
@@ -59,7 +62,8 @@ func findMovedMember(machine *clusterv1.Machine, m *model.Machine, member *model
 }
 
 // findMovedSurvivors reads the member list while no API server responds. etcd runs at a new address, but RKE2 starts no
-// API server until the member list has that address (k3s-io/k3s: pkg/etcd, Test).
+// API server until the member list has that address (k3s-io/k3s: pkg/etcd, Test). Without an API server there is no
+// second sign, so the result only explains the outage.
 func findMovedSurvivors(ctx context.Context, survivors connect.Survivors, observed *model.Observation) {
 	if len(survivors.Members) == 0 {
 		return
@@ -68,20 +72,22 @@ func findMovedSurvivors(ctx context.Context, survivors connect.Survivors, observ
 	if err != nil {
 		return
 	}
-	voters := map[uint64]etcd.Member{}
+	var voters []model.Member
 	for _, member := range listed {
 		if !member.Learner {
-			voters[member.ID] = member
+			voters = append(voters, model.Member{ID: member.ID, PeerURLs: member.PeerURLs, ClientURLs: member.ClientURLs})
 		}
 	}
 	for _, survivor := range survivors.Members {
-		previous, present := changeOfAddress(voters[survivor.ID].PeerURLs, voters[survivor.ID].ClientURLs)
 		i := slices.IndexFunc(observed.Machines, func(m model.Machine) bool { return m.NodeName == survivor.Node })
-		if present == "" || i < 0 {
+		j := slices.IndexFunc(voters, func(v model.Member) bool { return v.ID == survivor.ID })
+		if i < 0 || j < 0 {
 			continue
 		}
-		if m := &observed.Machines[i]; !m.Components[workload.APIServer].Value {
-			m.Drift.PreviousAddress, m.Drift.Address, m.Drift.IsOnlyVoter = previous, present, len(voters) == 1
+		m := &observed.Machines[i]
+		runsAPIServer := m.Components[workload.APIServer].Value
+		if _, present := changeOfAddress(voters[j]); present != "" && !runsAPIServer {
+			markMoved(m, voters[j], voters)
 		}
 	}
 }
@@ -90,8 +96,8 @@ func findMovedSurvivors(ctx context.Context, survivors connect.Survivors, observ
 // empty unless they differ. RKE2 builds both URLs from the address of the host (k3s-io/k3s: pkg/etcd, peerURL and
 // clientURL). etcd keeps the peer URL, but publishes the client URL at each start, before it serves a client
 // (etcd-io/etcd: etcdserver, publishV3).
-func changeOfAddress(peerURLs, clientURLs []string) (previous, present string) {
-	peer, client := onlyAddress(peerURLs), onlyAddress(clientURLs)
+func changeOfAddress(member model.Member) (previous, present string) {
+	peer, client := onlyAddress(member.PeerURLs), onlyAddress(member.ClientURLs)
 	// During a reset, RKE2 publishes the loopback address (k3s-io/k3s: pkg/etcd, advertiseClientURLs).
 	namesNoHost := client.IsUnspecified() || client == netip.AddrFrom4([4]byte{127, 0, 0, 1}) || client == netip.IPv6Loopback()
 	if !peer.IsValid() || !client.IsValid() || namesNoHost || peer == client {

@@ -108,6 +108,23 @@ func TestMemberOnAHostWithAnotherAddress(t *testing.T) {
 	}
 }
 
+// A server that has never had a kubelet gives no second sign.
+func TestServerWithoutANodeHasNotMoved(t *testing.T) {
+	g, w := NewWithT(t), withDeletedVoter(t)
+	w.Etcd.Advertise(w.Etcd.Members[1], newAddress)
+	o := observer(w, &network{})
+
+	var observed model.Observation
+	g.Eventually(func() []string {
+		observed = look(t, w, o)
+		member, _ := observed.MemberOf("m1")
+		return member.ClientURLs
+	}, time.Minute, 200*time.Millisecond).Should(ConsistOf(ContainSubstring(newAddress)))
+
+	server, _ := observed.MachineByName("m1")
+	g.Expect(server.Drift).To(BeZero())
+}
+
 func TestOnlyServerWithAnotherAddress(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 1)
 	m := w.AddServer(0)
