@@ -94,6 +94,12 @@ func (c Config) Knows(argument string) bool {
 	return known && s.in(c.minor)
 }
 
+// SetsClientURL reports whether an argument replaces the client URL that RKE2 builds from the address of the host.
+func SetsClientURL(argument string) bool {
+	name, _, ok := split(argument)
+	return ok && name == "advertise-client-urls"
+}
+
 // written returns the type with which RKE2 writes a value. RKE2 writes a duration as text. An empty value is an empty list.
 func written(value string) kind {
 	if _, err := strconv.Atoi(value); err == nil {

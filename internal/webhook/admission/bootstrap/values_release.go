@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/drover-project/drover/internal/input/etcdarg"
 	"github.com/drover-project/drover/internal/input/script"
 	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render"
@@ -82,6 +83,8 @@ func etcdArgument(v value) {
 		v.refuse(text, "%s", fatal)
 	case gone != "":
 		v.warn(flag, "%s. No upgrade in place starts with the argument", gone)
+	case etcdarg.SetsClientURL(v.text):
+		v.warn(flag, "with advertise-client-urls, Drover can't tell whether a server has another address: remove the argument")
 	case !etcd.Knows(v.text):
 		v.warn(flag, "has no effect, because the configuration file of this version of etcd has no key %q", strings.TrimLeft(flag, "-"))
 	}

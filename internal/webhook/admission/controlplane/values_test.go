@@ -139,7 +139,10 @@ var values = []struct {
 			`[feature-gates=CompactHashCheck=true]`, `[log-level=x, log-level=warn]`, `[force-new-cluster=false]`,
 			`[enable-log-rotation=true, "log-outputs=[/var/log/etcd.log]"]`, `["name={{ ds.meta_data.name }}"]`,
 		},
-		warning: []string{`[--debug]`, `[a b=c]`, `[quota_backend_bytes=1]`, `[cert-file=/a]`, `[enable-v2=true]`},
+		warning: []string{
+			`[--debug]`, `[a b=c]`, `[quota_backend_bytes=1]`, `[cert-file=/a]`, `[enable-v2=true]`,
+			`["advertise-client-urls=https://etcd.example:2379"]`, `["--Advertise-Client-URLs=https://{{ ds.meta_data.local_ipv4 }}:2379"]`,
+		},
 		refused: []string{
 			`[auto-compaction-mode=revision, auto-compaction-retention=1000]`, `[auto-compaction-retention=1d]`, `[auto-compaction-mode=daily]`,
 			`[corrupt-check-time=1h]`, `[grpc-keepalive-timeout=20s]`, `[heartbeat-interval=500ms]`, `[Quota-Backend-Bytes=8GB]`,
