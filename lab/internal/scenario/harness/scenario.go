@@ -25,7 +25,8 @@ type Scenario struct {
 	Purpose string
 	// Short is true if `make test-all` runs the scenario. These are the shortest scenarios for each kind of event.
 	Short bool
-	// Large is true if the clusters have four or more servers, besides replacements. `make qualify` leaves room for that.
+	// Large is true if the clusters have four or more servers, besides replacements, or if a second lab can starve their
+	// programs. `make qualify` leaves room for that.
 	Large bool
 	// OneServer is true if the only cluster has one server. `make qualify` lets such a scenario with RKE2 itself share the computer.
 	OneServer bool

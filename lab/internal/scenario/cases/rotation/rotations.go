@@ -111,6 +111,8 @@ var Secretbox = harness.Scenario{
 	Purpose: "Three servers get a new key of the provider secretbox. The rotation states the outage, and waits for a confirmation. In " +
 		"a second rotation, Drover is killed after each write. Then a server is replaced.",
 	Setup: harness.Setup{S3: true},
+	// Each API server restarts under a running RKE2, which exits if that takes longer than its Lease.
+	Large: true,
 	Play:  playRotateSecretbox,
 }
 
