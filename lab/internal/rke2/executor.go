@@ -63,7 +63,9 @@ func (n *node) link(target, path string) error {
 // cluster has an external datastore.
 func (n *node) ETCD(ctx context.Context, running *sync.WaitGroup, settings *executor.ETCDConfig, extra []string, test executor.TestFunc) error {
 	go func() {
-		for test(ctx, true) != nil {
+		for err := test(ctx, true); err != nil; err = test(ctx, true) {
+			// RKE2 logs the reason too, and the ways out of `explain` send operators to it.
+			logrus.Infof("etcd is not ready: %v", err)
 			select {
 			case <-ctx.Done():
 				return

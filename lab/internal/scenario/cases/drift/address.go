@@ -2,6 +2,9 @@ package drift
 
 import (
 	"context"
+	"errors"
+	"regexp"
+	"strings"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -30,6 +33,7 @@ func playNewAddress(ctx context.Context, r *harness.Run) {
 	address := readdress(ctx, c, server)
 	awaitVerdict(ctx, c, "has the address "+address)
 	output := awaitExplanation(ctx, c, "Cause ", address, harness.InternalIP(&server))
+	awaitQuotedLog(ctx, c, &server, output)
 	c.OnServer(ctx, &server, wayOut(output, address, 1)[0])
 	awaitReady(ctx, c, server.Status.NodeRef.Name, address)
 	checkData()
@@ -54,11 +58,34 @@ func playNewAddressOfThree(ctx context.Context, r *harness.Run) {
 	r.Note("restarting the manager, which then reads a Node that still has the previous address")
 	harness.Require(r.RestartManager(ctx, control.StartRequest{}))
 	awaitVerdict(ctx, c, "has the address "+address)
-	awaitExplanation(ctx, c, "otherwise, delete Machine "+server.Name)
+	awaitQuotedLog(ctx, c, server, awaitExplanation(ctx, c, "otherwise, delete Machine "+server.Name))
 	c.DeleteMachine(ctx, server)
 	c.WaitServersGone(ctx, server.Name)
 	checkData()
 	c.CheckVoters(ctx)
+}
+
+// logCondition is the first step of the way out: a command, and the words that its output must have.
+var logCondition = regexp.MustCompile(`continue only if (journalctl [^"]+) shows "([^"]+)"`)
+
+// awaitQuotedLog waits until the log of a server has the words without which an operator must not continue.
+func awaitQuotedLog(ctx context.Context, c *harness.Cluster, server *clusterv1.Machine, explanation string) {
+	condition := logCondition.FindStringSubmatch(strings.Join(strings.Fields(explanation), " "))
+	if condition == nil {
+		harness.Require(errors.New("the way out names no line of the log"))
+	}
+	command, words := condition[1], condition[2]
+	c.WaitNone(ctx, "a log with "+words, func(ctx context.Context) []string {
+		log, err := c.Run.Script(ctx, server.Spec.InfrastructureRef.Name, command)
+		if err != nil {
+			return []string{err.Error()}
+		}
+		if !strings.Contains(log, words) {
+			return []string{"not yet"}
+		}
+		return nil
+	})
+	c.Run.Step("%s shows %q", command, words)
 }
 
 // readdress boots a host with another address, and returns that address when the Machine has it.
