@@ -92,6 +92,16 @@ func (w *checked) edit(o client.Object, change func()) {
 	w.g.Expect(w.api.Get(w.Context(), client.ObjectKeyFromObject(o), o)).To(Succeed())
 	change()
 	w.g.Expect(w.api.Update(w.Context(), o)).To(Succeed())
+	if o == w.cp {
+		w.reportAvailable()
+	}
+}
+
+// reportAvailable writes what a manager would. After five minutes without that, the plugin says that no manager runs.
+func (w *checked) reportAvailable() {
+	w.cp.Status.ObservedGeneration = w.cp.Generation
+	setCondition(w.cp, controlplanev1.AvailableCondition, metav1.ConditionTrue, "Available", "")
+	w.status(w.cp)
 }
 
 func (w *checked) kubelet(name, runs string) {

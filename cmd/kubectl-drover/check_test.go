@@ -255,7 +255,7 @@ func (w *checked) manyClusters(t *testing.T) {
 	g.Eventually(out.String).WithTimeout(time.Minute).Should(ContainSubstring("budgets        warning"))
 	g.Expect(out.String()).NotTo(ContainSubstring("UNKNOWN"))
 	release()
-	g.Expect(<-done).To(MatchError(errUnknown))
+	g.Expect(<-done).To(MatchError(errUnknown), out.String)
 	g.Expect(out.String()).To(And(ContainSubstring("UNKNOWN  the workload cluster is unreachable"), HaveSuffix("UNKNOWN. Clusters: 1 unknown, 1 warning.\n")))
 
 	lone := &controlplanev1.RKE2ControlPlane{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: "lone"}, Spec: w.cp.Spec}
