@@ -50,7 +50,7 @@ RKE2 writes the arguments of etcd to a configuration file, and guesses the type 
 | 'cipher-suites=A,B', 'log-outputs=stderr' | a list: 'cipher-suites=[A,B]' |
 | 'quota-backend-bytes=8GB', 'heartbeat-interval=500ms' | a number without a unit |
 
-'force-new-cluster=true' is refused, because each restart would remove all other members. 'advertise-client-urls' gets a warning, because it can [hide or imitate a server's move](../design/hosts.md#another-address).
+'force-new-cluster=true' is refused, because each restart would remove all other members. 'advertise-client-urls' gets a warning, because it can [hide or imitate the move of a server](../design/hosts.md#another-address).
 
 ### Values that are replaced
 
