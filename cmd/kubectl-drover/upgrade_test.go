@@ -85,13 +85,11 @@ func (r running) endsWith(t *testing.T, want int, texts ...string) {
 // report stores the verdict of the manager about the current spec.
 func (w *upgraded) report(v controlplanev1.Verdict) {
 	w.g.Expect(w.api.Get(w.Context(), client.ObjectKeyFromObject(w.cp), w.cp)).To(Succeed())
-	w.cp.Status.ObservedGeneration, w.cp.Status.Verdict = w.cp.Generation, &v
-	w.cp.Status.Waits = nil
+	w.cp.Status.Verdict, w.cp.Status.Waits = &v, nil
 	if v.State == controlplanev1.VerdictProgressing {
 		w.cp.Status.Waits = []controlplanev1.Wait{{Rule: "join_one_server_at_a_time", Message: v.Message, Since: metav1.Now()}}
 	}
-	setCondition(w.cp, "Available", metav1.ConditionTrue, "Available", "")
-	w.status(w.cp)
+	w.reportAvailable()
 }
 
 // versions returns the desired versions of the servers and of the workers.

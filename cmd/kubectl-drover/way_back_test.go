@@ -57,7 +57,6 @@ func TestAStopDoesNotBlockTheVersionOfTheCanary(t *testing.T) {
 	canary.Spec.Version = newVersion
 	w.create(canary)
 	w.edit(w.cp, func() { w.cp.Spec.Version = newVersion })
-	w.cp.Status.ObservedGeneration = w.cp.Generation
 	w.cp.Status.Waits = []controlplanev1.Wait{reportedWait(plan.WaitForRolloutSlot, model.CauseQueue, model.BlockerEarlierWave, "a canary has stopped the rollout", "ChangeSpec")}
 	w.status(w.cp)
 	g.Expect(w.check(t, newVersion).code).To(Equal(exitBlocked))
